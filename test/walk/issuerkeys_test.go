@@ -36,6 +36,7 @@ func employColleague(p *person, _ *member, args []string) error {
 		p.command("issuer key new --key %s --use=false --endorse=false", k.file),
 		p.command("issuer key endorse %s", k.fingerprint),
 		sign,
+		do(k.noteEnd),
 		p.command("issuer key revoke %s", k.fingerprint))
 }
 
