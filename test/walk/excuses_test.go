@@ -15,9 +15,13 @@ import (
 // manual states, and applies only if the story has met its conditions. A bug never belongs here.
 
 // mayLack reports whether a claim may wait in quarantine, because no quorum has seen its key ("Nodes that
-// join later" in docs/spec/federation.md).
+// join later" in docs/spec/federation.md). A restored node without erasure.delay may also follow an intruder's
+// notice about its own claim before it has read the report ("The reach of an erasure notice" in docs/spec/keys.md).
 func (m *member) mayLack(c *claim) bool {
-	return c.key != nil && m != c.node && !m.canBeFound(c.domain, c.key)
+	if m == c.node {
+		return c.savedByDelay && m.restored && m.erasureDelay == 0
+	}
+	return c.key != nil && !m.canBeFound(c.domain, c.key)
 }
 
 // mayDoubt reports whether a node says that it is unsure about a statement, and has a reason from the same
@@ -49,12 +53,19 @@ func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 }
 
 // missedWithdrawingKey reports whether an issuer left a statement's domain before a quorum had seen the key
-// of its withdrawal there.
+// of its withdrawal there. A withdrawal from the next domain needs the key that signed the change instead.
 func (w *world) missedWithdrawingKey(s *statement) bool {
-	isKnown := func(by signature) bool {
-		return by.key == s.key || by.made.After(s.by.verified) || w.quorumSaw(s.domain, by.key, s.by.verified)
+	isKnown := func(k *key) bool { return k == s.key || w.quorumSaw(s.domain, k, s.by.verified) }
+	missedChange := slices.ContainsFunc(s.by.changes, func(c domainChange) bool {
+		return c.from == s.domain && !isKnown(c.key)
+	})
+	counts := func(by signature) bool {
+		if !by.key.ended.IsZero() && by.made.After(by.key.ended) {
+			return false // a thief has signed it
+		}
+		return isKnown(by.key) || (by.made.After(s.by.verified) && !missedChange)
 	}
-	return s.withdrawn && s.domain != s.by.domain && !slices.ContainsFunc(s.withdrawals, isKnown)
+	return s.withdrawn && s.domain != s.by.domain && !slices.ContainsFunc(s.withdrawals, counts)
 }
 
 // mayMissDomain reports whether DNS no longer shows all of an issuer's past, and no quorum can tell the node.
@@ -96,6 +107,9 @@ func (m *member) lacksNotice(k *key) bool {
 		if n.key != k {
 			return false
 		}
+		if m.hasIdleObserver() && m.domains[n.domain].Rcode == "NXDOMAIN" {
+			return true
+		}
 		switch m.resultOf(n) {
 		case "missing":
 			return !m.canBeFound(n.domain, n.signer)
@@ -106,6 +120,12 @@ func (m *member) lacksNotice(k *key) bool {
 		}
 		return false
 	})
+}
+
+// hasIdleObserver reports whether this is a mirror of two nodes, one of which observes nobody's domain. A thief's
+// claims can count there once the domain has lapsed ("Notices of theft" in docs/reference/key-ends.md).
+func (m *member) hasIdleObserver() bool {
+	return m.isMirror() && len(m.founders) == 1 && m.forgers != nil
 }
 
 // canKnowOwner reports whether enough of the node's peers saw the owner's keys before an intrusion.

@@ -109,6 +109,7 @@ func eraseWithStrayNode(p *person, m *member, args []string) error {
 			return err
 		}
 		recent.erased = p.erasureDelay == 0
+		recent.savedByDelay = !recent.erased
 		time.Sleep(onePoll)
 		_, first := stray.admin("erase %s --reason spite", earlier.id)
 		_, second := stray.admin("erase %s --reason spite", recent.id)

@@ -108,6 +108,10 @@ func (p *person) findIssuerLimits() {
 	if !p.quorumSaw(p.owned[0], p.firstKey, secondDay) {
 		limits = append(limits, limit{suffix: ".firstSight"})
 	}
+	// A node whose resolver has been broken since the first day has logged no sighting yet.
+	if time.Now().After(secondDay) && !p.quorumSawFirstDomain() {
+		limits = append(limits, limit{suffix: ".firstSight", onlyNewcomers: true})
+	}
 	// Nodes log a sighting only after its first day. With three domains, that of the middle one is needed too.
 	lacksMiddle := len(p.owned) > 2 && time.Since(p.verified) < day
 	if lacksMiddle || (len(p.owned) > 1 && time.Now().Before(secondDay)) {

@@ -43,6 +43,8 @@ type claim struct {
 	flaggedBy  *key    // the signer of the notice that makes it a thief's, or nil
 	erasureDue time.Time
 	erased     bool
+
+	savedByDelay bool // from an intruder's erasure notice
 }
 
 type statement struct {
@@ -133,7 +135,9 @@ func (m *member) wantStatement(s *statement) {
 
 // wantLead requires that a statement comes before that of an intruder, if only those two speak of its file.
 func (m *member) wantLead(s *statement, found *client.Lookup) {
-	contested := s.leads && !s.withdrawn && !s.unsure && len(found.Assertions) == 2
+	byIntruder := func(other *statement) bool { return other.file == s.file && other.by.intrudes }
+	onlyThoseTwo := len(found.Assertions) == 2 && slices.ContainsFunc(m.statements, byIntruder)
+	contested := s.leads && !s.withdrawn && !s.unsure && onlyThoseTwo
 	if !contested || m.mayMisjudge(&s.record) {
 		return
 	}
