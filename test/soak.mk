@@ -85,7 +85,7 @@ soak-programs: deps test-program
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages $(call sized,-nodes 40 -days 30,-nodes 100 -days 60)
 	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
-	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
+	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -v -run ComposeOnPostgres ./test/deploy
 
 soak-browsers: deps test-program
 	scripts/test-deps soak
