@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/logs/logindex"
 	"mirnode/internal/media/keypoint"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/iscc"
@@ -57,6 +58,8 @@ func theClockIsWrong(w *world) {
 	w.publishKeys(florist, florist)
 	w.claim(w.peer, florist, florist, "alice", "bob", "carol")
 	w.home.setClock(0)
+	// The peer has refused the heads from the future, and may not ask for another until a heartbeat later.
+	w.pass(logindex.DefaultHeartbeat)
 }
 
 func newsroomsBegin(w *world) {
