@@ -22,9 +22,11 @@ compiling      = scripts/progress Compiling \
 	$(words $(shell CGO_ENABLED=0 GOFLAGS='$(GOFLAGS)' $(GO) list -deps -f '{{if .Stale}}stale{{end}}' $(1))) env
 # A count of packages would suggest hours, because the slowest come first, and `go test` reports them in order.
 TESTING       := scripts/progress 'Testing, which takes several minutes' 0 env
+# The demo's `eval` line sets such variables, which would point the tests' commands at the user's own nodes.
+USERS_SETTINGS := $(filter-out MIR_VECTORS,$(filter MIR_%,$(.VARIABLES)))
 # Tests run without any network but loopback. Only those that install packages stay outside.
 # SSL_CERT_DIR keeps each program that they start from reading the system's bundle of certificates twice more.
-ISOLATED      := env SSL_CERT_DIR=/nonexistent scripts/loopback-only
+ISOLATED      := env $(addprefix -u ,$(USERS_SETTINGS)) SSL_CERT_DIR=/nonexistent scripts/loopback-only
 FIRST_TIER    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=
 BOTH_TIERS    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=1
 IN_MEMORY      = TMPDIR="$(shell scripts/temp-folder)"
