@@ -57,7 +57,8 @@ func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 func (w *world) missedWithdrawingKey(s *statement) bool {
 	isKnown := func(k *key) bool { return k == s.key || w.quorumSaw(s.domain, k, s.by.verified) }
 	missedChange := slices.ContainsFunc(s.by.changes, func(c domainChange) bool {
-		return c.from == s.domain && !isKnown(c.key)
+		vouchedFor := slices.Contains(s.by.line, c.key) && w.publishes(c.from, s.by.key)
+		return c.from == s.domain && !isKnown(c.key) && !w.publishes(c.from, c.key) && !vouchedFor
 	})
 	counts := func(by signature) bool {
 		if !by.key.ended.IsZero() && by.made.After(by.key.ended) {
@@ -88,6 +89,9 @@ func (m *member) onlyInherits() bool { return strings.HasPrefix(m.name, "third")
 
 // mayMisjudge reports whether a node cannot know on which side of a key's end a record lies.
 func (m *member) mayMisjudge(r *record) bool {
+	if m.mayCountThiefsClaim(r) {
+		return true
+	}
 	return slices.ContainsFunc(append([]signature{r.signature}, r.withdrawals...), func(s signature) bool {
 		return s.key != nil && (m.isNearEnd(s) || m.lacksNotice(s.key))
 	})
@@ -107,9 +111,6 @@ func (m *member) lacksNotice(k *key) bool {
 		if n.key != k {
 			return false
 		}
-		if m.hasIdleObserver() && m.domains[n.domain].Rcode == "NXDOMAIN" {
-			return true
-		}
 		switch m.resultOf(n) {
 		case "missing":
 			return !m.canBeFound(n.domain, n.signer)
@@ -122,10 +123,12 @@ func (m *member) lacksNotice(k *key) bool {
 	})
 }
 
-// hasIdleObserver reports whether this is a mirror of two nodes, one of which observes nobody's domain. A thief's
-// claims can count there once the domain has lapsed ("Notices of theft" in docs/reference/key-ends.md).
-func (m *member) hasIdleObserver() bool {
-	return m.isMirror() && len(m.founders) == 1 && m.forgers != nil
+// mayCountThiefsClaim reports whether a record is a thief's claim of a lapsed domain, and this is a mirror of two
+// nodes, one of which observes nobody's domain ("Notices of theft" in docs/reference/key-ends.md).
+func (m *member) mayCountThiefsClaim(r *record) bool {
+	hasIdleObserver := m.isMirror() && len(m.founders) == 1 && m.forgers != nil
+	isClaim := slices.ContainsFunc(m.claims, func(c *claim) bool { return &c.record == r })
+	return hasIdleObserver && isClaim && r.forged && m.domains[r.domain].Rcode == "NXDOMAIN"
 }
 
 // canKnowOwner reports whether enough of the node's peers saw the owner's keys before an intrusion.

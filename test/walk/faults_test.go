@@ -107,6 +107,7 @@ func mendLink(w *world, args []string) error {
 func (m *member) setResolverDown(down bool) {
 	m.naming.Lock()
 	m.resolverDown = down
+	m.resolverBroke = m.resolverBroke || down
 	m.naming.Unlock()
 	m.view.Distort(nil)
 	m.refresh()
@@ -123,8 +124,18 @@ func skewClock(w *world, args []string) error {
 	}
 	w.ahead = max(w.ahead, offset)
 	w.behind = max(w.behind, -offset)
-	w.member(args[0]).set("clock_offset", args[1])
+	m := w.member(args[0])
+	m.noteClockOffset(offset)
+	m.set("clock_offset", args[1])
 	return nil
+}
+
+func (m *member) noteClockOffset(offset time.Duration) {
+	if setBack := m.clockOffset - offset; setBack > 0 {
+		stillBehind := max(time.Until(m.clockCaughtUp), 0)
+		m.clockCaughtUp = time.Now().Add(stillBehind + setBack)
+	}
+	m.clockOffset = offset
 }
 
 // skew returns the most by which two clocks can have differed so far.

@@ -28,7 +28,11 @@ var issuerKeyVerbs = []verb{
 func employColleague(p *person, _ *member, args []string) error {
 	k := p.newKey(p.dir)
 	sign := func() error {
+		standsStill := time.Now().Before(p.home.clockCaughtUp)
 		_, err := p.assert(p.unique(args[0]+"-%d"), k)
+		if err == nil && standsStill {
+			k.noteEnd() // the revocation may get the statement's time, so isNearEnd applies
+		}
 		time.Sleep(2 * time.Second)
 		return err
 	}
@@ -36,7 +40,6 @@ func employColleague(p *person, _ *member, args []string) error {
 		p.command("issuer key new --key %s --use=false --endorse=false", k.file),
 		p.command("issuer key endorse %s", k.fingerprint),
 		sign,
-		do(k.noteEnd),
 		p.command("issuer key revoke %s", k.fingerprint))
 }
 

@@ -93,6 +93,7 @@ func (w *world) heal() {
 		m.lagging = false
 		m.setResolverDown(false)
 		m.rejoin()
+		m.noteClockOffset(0)
 		m.unset("clock_offset")
 		m.unset("keep.kinds")
 		m.start()

@@ -109,7 +109,7 @@ func (p *person) findIssuerLimits() {
 		limits = append(limits, limit{suffix: ".firstSight"})
 	}
 	// A node whose resolver has been broken since the first day has logged no sighting yet.
-	if time.Now().After(secondDay) && !p.quorumSawFirstDomain() {
+	if p.resolverBroke && time.Now().After(secondDay) && !p.quorumSawFirstDomain() {
 		limits = append(limits, limit{suffix: ".firstSight", onlyNewcomers: true})
 	}
 	// Nodes log a sighting only after its first day. With three domains, that of the middle one is needed too.

@@ -42,6 +42,9 @@ type member struct {
 
 	view                  *testnet.Network // its own resolver, and the websites as it sees them
 	resolverDown, lagging bool
+
+	clockOffset   time.Duration
+	clockCaughtUp time.Time // until then, the time in its log may stand still, because its clock was set back
 }
 
 // member returns a node, which it sets up on first use but does not start.

@@ -73,6 +73,7 @@ func inventNothing(m *member, args []string) error {
 	if fault == nil {
 		return fmt.Errorf("there is no bad resolver %q", args[0])
 	}
+	m.resolverBroke = true
 	m.view.Distort(fault)
 	return nil
 }
