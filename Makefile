@@ -23,10 +23,10 @@ compiling      = scripts/progress Compiling \
 # A count of packages would suggest hours, because the slowest come first, and `go test` reports them in order.
 TESTING       := scripts/progress 'Testing, which takes several minutes' 0 env
 # The demo's `eval` line sets such variables, which would point the tests' commands at the user's own nodes.
-USERS_SETTINGS := $(filter-out MIR_VECTORS,$(filter MIR_%,$(.VARIABLES)))
+NO_SETTINGS   := env $(addprefix -u ,$(filter-out MIR_VECTORS,$(filter MIR_%,$(.VARIABLES))))
 # Tests run without any network but loopback. Only those that install packages stay outside.
 # SSL_CERT_DIR keeps each program that they start from reading the system's bundle of certificates twice more.
-ISOLATED      := env $(addprefix -u ,$(USERS_SETTINGS)) SSL_CERT_DIR=/nonexistent scripts/loopback-only
+ISOLATED      := $(NO_SETTINGS) SSL_CERT_DIR=/nonexistent scripts/loopback-only
 FIRST_TIER    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=
 BOTH_TIERS    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=1
 IN_MEMORY      = TMPDIR="$(shell scripts/temp-folder)"
@@ -129,7 +129,7 @@ test-outside:
 		$(TEST_FLAGS) -p 2 $(filter-out $(VIRTUAL) $(DEPLOYMENT),$(PACKAGES))
 
 test-apart:
-	@$(BOTH_TIERS) $(PLAIN) $(RUN_TESTS) $(LEFT_BY_FIRST) $(LOGS)/deployment $(TEST_FLAGS) $(DEPLOYMENT)
+	@$(BOTH_TIERS) $(PLAIN) $(NO_SETTINGS) $(RUN_TESTS) $(LEFT_BY_FIRST) $(LOGS)/deployment $(TEST_FLAGS) $(DEPLOYMENT)
 	@$(BOTH_TIERS) $(PLAIN) nice $(ISOLATED) $(RUN_TESTS) $(LEFT_BY_FIRST) $(LOGS)/virtual $(TEST_FLAGS) -p 2 $(VIRTUAL)
 
 repeat: test-program ## repeat the tests of PKG that match RUN on a busy machine, with ROUNDS (10) seeds or always with SEED

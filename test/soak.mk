@@ -85,7 +85,7 @@ soak-programs: deps test-program
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages $(call sized,-nodes 40 -days 30,-nodes 100 -days 60)
 	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
-	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -v -run ComposeOnPostgres ./test/deploy
+	$(BOTH_TIERS) CGO_ENABLED=0 $(NO_SETTINGS) $(GO) test $(SOAK_FLAGS) -v -run ComposeOnPostgres ./test/deploy
 
 soak-browsers: deps test-program
 	scripts/test-deps soak
@@ -93,7 +93,8 @@ soak-browsers: deps test-program
 
 soak-windows: deps test-program
 	GOOS=windows GOARCH=amd64 $(RELEASE) -o bin/test/mir.exe ./cmd/mir
-	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -exec "'$(CURDIR)/scripts/with-wine'" ./test/windows -exe "$(CURDIR)/bin/test/mir.exe"
+	$(BOTH_TIERS) CGO_ENABLED=0 $(NO_SETTINGS) $(GO) test $(SOAK_FLAGS) -exec "'$(CURDIR)/scripts/with-wine'" \
+		./test/windows -exe "$(CURDIR)/bin/test/mir.exe"
 
 soak-mutants: deps test-program
 	$(IN_MEMORY) $(SOAK_TEST) -v -run EachMutantIsCaught ./conformance/mutants -all
