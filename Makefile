@@ -153,8 +153,9 @@ deb: build ## build the Debian package for this machine, in dist
 	deploy/deb bin/mir $(VERSION) $$($(GO) env GOARCH) dist
 	@$(WARN_OLD_GO)
 
+# The programs always record their commit, or a machine whose settings for Go turn that off would get other checksums.
 dist: ## build Linux packages, tarballs for Linux, macOS and Windows, and their checksums, in dist (about ten minutes)
-	deploy/dist $(VERSION) env $(RELEASE)
+	deploy/dist $(VERSION) env $(RELEASE) -buildvcs=true
 	@$(WARN_OLD_GO)
 
 npm: ## build the JavaScript package, in dist; needs only Node.js and npm

@@ -41,12 +41,13 @@ func TestPublishingIsReproducible(t *testing.T) {
 	const build = `git clone --quiet "$SOURCE" "$FOLDER" && cd "$FOLDER"
 		echo 'A licence' > LICENSE && echo /LICENSE >> .git/info/exclude
 		make dist TARGETS=linux_amd64 > /dev/null 2> ../errors.txt || { cat ../errors.txt; exit 1; }
+		if grep 'uncommitted files' ../errors.txt; then exit 1; fi
 		tar -tzf dist/*.tar.gz | grep -c '/LICENSE$'
 		dpkg-deb --contents dist/*.deb | grep -c '/usr/share/doc/mirnode/LICENSE$'
 		cat dist/SHA256SUMS`
 	// The second build comes later, so its clock differs too.
-	first := shell(t, t.TempDir(), "umask 022; export TZ=UTC FOLDER=first\n"+build)
-	second := shell(t, t.TempDir(), "umask 077; export TZ=Asia/Tokyo FOLDER='another folder'\n"+build)
+	first := shell(t, t.TempDir(), "umask 022; export TZ=UTC GOFLAGS=-buildvcs=false FOLDER=first\n"+build)
+	second := shell(t, t.TempDir(), "umask 077; export TZ=Asia/Tokyo GOFLAGS=-buildvcs=auto FOLDER='another folder'\n"+build)
 	if first != second || !strings.Contains(first, ".deb") || !strings.Contains(first, ".tar.gz") {
 		t.Errorf("two clones give\n%sand\n%swant the same sums of a package and an archive", first, second)
 	}
