@@ -111,7 +111,7 @@ func testCommands(t *testing.T, s *shop) {
 		{command: "issuer events start --private --issuer ISSUER", faults: "no-body", code: 3, want: "visibility"},
 	} {
 		public, private := newProxy(t, s.nodes.Node(0).URL), newProxy(t, s.nodes.Node(0).Operator)
-		public.otherClaim = erased.ID()
+		public.otherClaim.Store(new(erased.ID()))
 		behind := func(fault string) (code int, output string, kept []string) {
 			out := t.TempDir()
 			args := strings.Fields(strings.ReplaceAll(fill.Replace(test.command), "OUT", out))

@@ -109,7 +109,7 @@ var specialFaults = map[string]fault{
 		return p.pass(r)
 	},
 	"other-proof": func(p *proxy, r request) answer {
-		r.path = "/proof/" + p.otherClaim
+		r.path = "/proof/" + *p.otherClaim.Load()
 		return p.pass(r)
 	},
 	"no-body": func(p *proxy, r request) answer {
@@ -134,8 +134,8 @@ const loginPage = "sign-in-first"
 type proxy struct {
 	t          *testing.T
 	url, node  string
-	otherClaim string       // the ID for the fault "other-proof"
-	leaks      atomic.Int32 // requests that have taken an API key to the log-in page
+	otherClaim atomic.Pointer[string] // the ID for the fault "other-proof"
+	leaks      atomic.Int32           // requests that have taken an API key to the log-in page
 
 	mu      sync.Mutex
 	answers map[string]answer
@@ -144,9 +144,10 @@ type proxy struct {
 
 func newProxy(t *testing.T, node string) *proxy {
 	p := &proxy{t: t, node: node, answers: map[string]answer{}, played: map[string]any{}}
-	server := httptest.NewServer(p)
+	server := httptest.NewUnstartedServer(p)
+	p.url = "http://" + server.Listener.Addr().String()
+	server.Start()
 	t.Cleanup(server.Close)
-	p.url = server.URL
 	return p
 }
 
