@@ -166,6 +166,7 @@ func (p *Planner) pull(o *origin, source int32) {
 		to = held
 	}
 	o.pulling, o.source, o.from, o.began = true, source, o.have, p.now
+	o.laterSize = 0
 	peer, owner := &p.peers[source], &p.peers[o.owner]
 	o.puller, o.pulledRelayed = o.owner, o.relayed
 	*owner.pullsOf(o.relayed)++
@@ -283,6 +284,9 @@ func (p *Planner) PullEnded(now time.Time, id PeerID, originID OriginID, r PullR
 		}
 	}
 	p.schedule(o, grew, r)
+	if r.Behind {
+		p.restoreLaterHint(o)
+	}
 	p.consider(i)
 }
 
