@@ -17,7 +17,7 @@ type origin struct {
 	announced         uint64 // the largest size for which hints were sent
 	verified          uint64 // the largest size in a signed checkpoint that a poll returned
 	anonymousSize     uint64 // the largest size in an anonymous hint
-	laterSize         uint64 // in the owner's latest hint since the pull in flight began; 0: there was none
+	laterSize         uint64 // the largest size in any hint since the latest pull began
 	sizes             [maxHolders]uint64
 	hintedRoots       [maxHolders][4]byte // at sizes[n], where only hints say what holders[n] holds
 	holders           [maxHolders]int32   // peers that hold sizes[n], as they said or as a pull showed; none: free
@@ -28,7 +28,6 @@ type origin struct {
 	registrableDomain string              // of the source of the pull in flight
 	guessed           int32               // the peer that was asked last by guess
 	root              [4]byte             // at checkpointSize
-	laterRoot         [4]byte             // at laterSize
 	tries             uint8               // consecutive failed pulls
 	guesses           uint8               // peers asked by guess since the log grew or a known source failed
 	late              uint8               // pulls for the present growth that were Late

@@ -284,8 +284,9 @@ func (p *Planner) PullEnded(now time.Time, id PeerID, originID OriginID, r PullR
 		}
 	}
 	p.schedule(o, grew, r)
-	if r.Behind {
-		p.restoreLaterHint(o)
+	if r.Behind && o.laterSize > o.have {
+		// The answer may be older than that hint, so the hint counts as an anonymous one that has just arrived.
+		o.anonymousSize = max(o.anonymousSize, o.laterSize)
 	}
 	p.consider(i)
 }

@@ -42,9 +42,7 @@ func (p *Planner) addHint(sender int32, h Hint) {
 		p.suspect(sender)
 		return
 	}
-	if o.pulling && sender == o.owner {
-		o.laterSize, o.laterRoot = h.Size, h.Root
-	}
+	o.laterSize = max(o.laterSize, h.Size)
 	switch {
 	case sender != none:
 		o.addHinted(sender, h)
@@ -55,14 +53,6 @@ func (p *Planner) addHint(sender int32, h Hint) {
 	}
 	if h.Size > o.have {
 		p.consider(i)
-	}
-}
-
-// restoreLaterHint is called when a pull has found less than hints had said. The answer may be older than a
-// hint that the log's own node has sent meanwhile, so that hint counts as if it had only just arrived.
-func (p *Planner) restoreLaterHint(o *origin) {
-	if o.laterSize > o.have && o.owner != none && p.peers[o.owner].ignoredUntil <= p.now {
-		o.addHinted(o.owner, Hint{Size: o.laterSize, Root: o.laterRoot})
 	}
 }
 

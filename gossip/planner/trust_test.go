@@ -32,19 +32,24 @@ func TestAFalseHintCostsOnePullAndNoPeerItsTrust(t *testing.T) {
 }
 
 func TestAnAnswerDisprovesNoLaterHint(t *testing.T) {
-	p := newHarness(t, planner.Options{PollEvery: time.Hour}, "abc")
-	p.Hinted(p.now, "", hintOf('a', 5))
-	early := p.pull(p.next())
-	p.Hinted(p.now, "a", hintOf('a', 5)) // the log has grown while the answer was on its way
-	p.end(early, planner.PullResult{Behind: true})
+	for name, sender := range map[string]planner.PeerID{"the log's node": "a", "a relay": "b", "memberlist": ""} {
+		t.Run(name, func(t *testing.T) {
+			p := newHarness(t, planner.Options{PollEvery: time.Hour}, "abc")
+			p.Hinted(p.now, "", hintOf('a', 5))
+			early := p.pull(p.next())
+			p.Hinted(p.now, sender, hintOf('a', 5)) // the log has grown while the answer was on its way
+			p.Hinted(p.now, sender, hintOf('a', 0)) // this one has been delayed
+			p.end(early, planner.PullResult{Behind: true})
 
-	again := p.pull(p.pass(5 * time.Second))
-	if again.Peer != "a" || again.To != 5 {
-		t.Fatalf("the second pull is %+v, want five entries from a", again)
-	}
-	p.end(again, planner.PullResult{Behind: true})
-	if pulls := only[planner.Pull](p.pass(time.Minute)); len(pulls) != 0 {
-		t.Errorf("a hint that the second answer has disproved caused %v, want no further pull", pulls)
+			again := p.pull(p.pass(5 * time.Second))
+			if again.Peer != "a" || again.To != 5 {
+				t.Fatalf("the second pull is %+v, want five entries from a", again)
+			}
+			p.end(again, planner.PullResult{Behind: true})
+			if pulls := only[planner.Pull](p.pass(time.Minute)); len(pulls) != 0 {
+				t.Errorf("a hint that the second answer has disproved caused %v, want no further pull", pulls)
+			}
+		})
 	}
 }
 
