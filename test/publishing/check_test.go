@@ -18,11 +18,13 @@ func TestOnlyACommitThatIsReadyIsTagged(t *testing.T) {
 	)
 	for name, c := range map[string]struct{ before, after, want string }{
 		"everything is done":      {want: "ready"},
-		"the remote uses SSH":     {before: "git remote set-url origin git@example.com:You/node.git", want: "ready"},
+		"the remote uses SSH":     {before: "git remote set-url origin git@example.com:you/node.git", want: "ready"},
 		"the remote has a port":   {before: "git remote set-url origin ssh://git@example.com:2222/you/node/", want: "ready"},
 		"there is no remote":      {before: "git remote remove origin", want: "no remote called origin"},
 		"the path is not set":     {before: "echo 'module node' > go.mod", want: "the module's path is node,"},
-		"the path is mistyped":    {before: "echo 'module example.com/you/nod' > go.mod", want: "address is example.com/you/node."},
+		"the path is mistyped":    {before: "echo 'module example.com/you/nod' > go.mod", want: "origin is example.com/you/node."},
+		"the path has capitals":   {before: "echo 'module example.com/You/node' > go.mod", want: "path is example.com/You/node,"},
+		"the remote is an alias":  {before: "git remote set-url origin git@work:you/node.git", want: "tag without this check"},
 		"the licence comes later": {before: "mv LICENSE LICENSE.md", after: "mv LICENSE.md LICENSE", want: "no file LICENSE"},
 		"the changelog is stale":  {before: "echo 'This version is not released yet.' > CHANGELOG.md", want: "CHANGELOG.md still says"},
 	} {

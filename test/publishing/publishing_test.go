@@ -39,7 +39,8 @@ func TestPublishingIsReproducible(t *testing.T) {
 	testtier.Program(t, "git")
 	testtier.Program(t, "dpkg-deb")
 	const build = `git clone --quiet "$SOURCE" "$FOLDER" && cd "$FOLDER"
-		echo 'A licence' > LICENSE && echo /LICENSE >> .git/info/exclude
+		[ -f LICENSE ] || echo 'A licence' > LICENSE
+		echo /LICENSE >> .git/info/exclude
 		make dist TARGETS=linux_amd64 > /dev/null 2> ../errors.txt || { cat ../errors.txt; exit 1; }
 		if grep 'uncommitted files' ../errors.txt; then exit 1; fi
 		tar -tzf dist/*.tar.gz | grep -c '/LICENSE$'
