@@ -79,11 +79,13 @@ func inventNothing(m *member, args []string) error {
 }
 
 func filterDomain(m *member, args []string) error {
+	m.resolverBroke = true
 	m.view.Distort(dnstest.Hiding(args[0] + ".test"))
 	return nil
 }
 
 func emptyReplies(m *member, args []string) error {
+	m.resolverBroke = true
 	m.view.Distort(dnstest.Emptying(args[0] + ".test"))
 	return nil
 }
