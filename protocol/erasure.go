@@ -45,7 +45,7 @@ func ParseErasure(data []byte) (*Erasure, error) {
 	if e.Reason == "" || len(e.Reason) > MaxErasureReason || strings.ContainsFunc(e.Reason, unicode.IsControl) {
 		r.fail("", "reason is not 1 to %d bytes of text without control characters", MaxErasureReason)
 	}
-	if _, err := hex.Decode(e.Record[:], []byte(r.hash("record"))); err != nil {
+	if !decodeHash(r.hash("record"), &e.Record) {
 		r.fail("", "record is not 64 lower-case hex digits")
 	}
 	if err := r.err(); err != nil {

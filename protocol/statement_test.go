@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -190,6 +191,24 @@ func TestStatementsHaveOneEncoding(t *testing.T) {
 				t.Errorf("%s: %s is accepted: %s", kind, name, other)
 				continue
 			}
+			wantCode(t, err, protocol.InvalidSchema)
+		}
+	}
+}
+
+// TestAStatementWithALongerHashIsRefused adds a byte to each hash in turn. A parser must not decode
+// such a hash into an array, because that would panic.
+func TestAStatementWithALongerHashIsRefused(t *testing.T) {
+	hashes := regexp.MustCompile(`[0-9a-f]{64}`)
+	for kind, s := range statements(t) {
+		raw := string(s.Raw())
+		found := hashes.FindAllStringIndex(raw, -1)
+		if len(found) == 0 {
+			t.Errorf("%s: got no hash in %s, want at least the key's fingerprint", kind, raw)
+		}
+		for _, at := range found {
+			longer := raw[:at[1]] + "00" + raw[at[1]:]
+			_, err := protocol.ParseRecord(kind, []byte(longer))
 			wantCode(t, err, protocol.InvalidSchema)
 		}
 	}

@@ -2,7 +2,9 @@ package mirror_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync"
@@ -278,4 +280,39 @@ func TestErasureRequestsHearOfAClaimOnceItIsStored(t *testing.T) {
 			t.Errorf("the requests have heard of %d stored claims, want 1", heard)
 		}
 	})
+}
+
+func TestAMalformedNoticeIsRefusedAndTheRestOfTheLogIsRead(t *testing.T) {
+	synctest.Test(t, testAMalformedNoticeIsRefusedAndTheRestOfTheLogIsRead)
+}
+
+func testAMalformedNoticeIsRefusedAndTheRestOfTheLogIsRead(t *testing.T) {
+	w := newWorld(t)
+	one, two := w.node("node1.test"), w.node("node2.test")
+	notice, err := protocol.ErasureDraft{
+		Node: one.domain, Network: one.origin.Network, ClaimDomain: one.domain, Reason: "a mistake", ErasedAt: start,
+	}.Sign(one.key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	malformed := strings.Replace(string(notice.Raw()), `"record":"`, `"record":"00`, 1)
+	hash := sha256.Sum256([]byte(malformed))
+	later := claim(t, 1)
+	one.takes(later)
+	one.shows(
+		protocol.Entry{IngestedAt: start, Kind: protocol.KindErasure, Record: hash},
+		protocol.Entry{IngestedAt: start, Kind: protocol.KindClaim, Record: later.RecordHash()},
+	)
+	showLog := one.alter
+	one.alters(func(path string, honest []byte) []byte {
+		missing := fmt.Appendf(nil, `{"missing":true,"record":"%x"}`, hash)
+		served := fmt.Appendf(nil, `{"record":"%x","kind":"erasure","body":%q}`, hash, malformed)
+		return bytes.Replace(showLog(path, honest), missing, served, 1)
+	})
+
+	two.pull(one, one.origin)
+	if got := two.logStatus(one.origin); got.Refused != 1 || got.Missing != 0 {
+		t.Errorf("got %d refused and %d missing records, want 1 and 0", got.Refused, got.Missing)
+	}
+	two.holds(later)
 }
