@@ -56,6 +56,11 @@ func HasTrace(facts client.KeyFacts) bool {
 // CoversAll reports whether the notice counts for everything that the key has signed, including claims.
 func (r Report) CoversAll() bool { return r.Theft != nil && len(r.Theft.Issuers) == 0 }
 
+// Stands reports whether the notice counts, or only waits for the domain to remove the key and its successors.
+func (r Report) Stands() bool {
+	return r.Theft != nil || r.Unmet == client.UnmetStillPublished || r.Unmet == client.UnmetSuccessorPublished
+}
+
 // Explain says whether the report counts, and otherwise why not and what to do.
 func (r Report) Explain() string {
 	switch {

@@ -27,14 +27,17 @@ async function chooseKey() {
   return signers.map(held).find(Boolean);
 }
 
-/** Signs and publishes the report. @param {Date} [from] its date; by default the present */
+/**
+ * Signs and publishes the report, and returns the node's answer, whose body is the signed report.
+ * @param {Date} [from] its date; by default the present
+ * @returns {Promise<{body: string}>}
+ */
 async function report(from) {
   const key = await chooseKey();
   const { id: compromised, domain, network } = form.dataset;
   if (!key) {
     if (!("events" in form.dataset)) throw new Error(text("do.not-ours.needed"));
-    await confirming(() => ask("POST", `/issuers/${issuer}/events/key/report`, { compromised, since: from }));
-    return;
+    return confirming(() => ask("POST", `/issuers/${issuer}/events/key/report`, { compromised, since: from }));
   }
   const sign = await unlock(key);
   const issuedAt = nodeTime();
@@ -42,7 +45,7 @@ async function report(from) {
   // The members are in the order that the format requires.
   const members = { compromised, domain, issuedAt, keyFingerprint: key.fingerprint, mirKeyCompromise: 1, network };
   const sig = normalise(key.algorithm, await sign(JSON.stringify({ ...members, since })));
-  await ask("POST", "/declarations/key-compromise", { ...members, sig, since });
+  return ask("POST", "/declarations/key-compromise", { ...members, sig, since });
 }
 
 define({
@@ -57,7 +60,10 @@ define({
     return text("do.not-ours.done");
   },
   async "correct-report"() {
-    await report();
+    const { keyFingerprint, since } = JSON.parse((await report()).body);
+    await refresh(); // a node also logs a correction that has no effect, such as one by a younger key
+    const stands = document.querySelector(`[data-stands="${keyFingerprint} ${Date.parse(since)}"]`);
+    if (!stands) throw new Error(text("do.not-ours.unconfirmed"));
     return text("do.not-ours.corrected");
   },
 });

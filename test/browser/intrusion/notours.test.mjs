@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { files, look, mir, newIssuer, see } from "../harness.mjs";
 import { eventually } from "../portal/newsroom.mjs";
 import * as steps from "../portal/steps.mjs";
@@ -26,6 +27,8 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await page.waitForURL(/unchecked/);
   await steps.comeBack(page);
   await see(page, "You can send events");
+  // Keys that a node first sees within 250 ms are equally old, and this node runs on the real clock.
+  await pause(500);
 
   mir("issuer", "new", ...newIssuer("Intruder", domain));
   const strayKey = ".mir/issuer-key.pem";
@@ -55,6 +58,13 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await steps.mailWith(email, "has reported the key");
   await look(page, "portal-not-ours");
 
+  // A colleague's key is usually still published, and a correction must work all the same.
+  await push(page, "Correct the report");
+  await see(page, "Now ask its holder to replace the key.");
+  await push(page, "Sign the report");
+  await push(page, "Yes, continue");
+  await see(page, "Your report has been published.");
+
   await steps.unfold(page, "Sign with a key file");
   await steps.choose(page, /^Key file/, { path: join(files, strayKey) });
   await push(page, "Sign the report");
@@ -81,6 +91,9 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await page.goto(link);
   await see(page, "Your verification is paused.");
   steps.addRecords(domain, [...records, eventRecord]);
+  const youngerKey = "younger.pem";
+  mir("key", "new", "--out", youngerKey);
+  mir("cluster", "publish", domain, "--key", youngerKey, "--channel", "dns");
   await push(page, "Check now");
   await page.locator(`#issuer [data-domain="${domain}"]`).waitFor();
   await steps.reloadUntil(page, "It now publishes these keys");
@@ -90,6 +103,15 @@ test("a newsroom reports a key that is not its own", async (t) => {
     const answer = await page.goto(link.replace(/key=\w+/, `key=${key}`));
     assert.equal(answer.status(), 404, `the page offers to report the key ${key}`);
   }
+
+  // A key that is younger than the reported one cannot correct the report.
+  await page.goto(link);
+  await steps.unfold(page, "Sign with a key file");
+  await steps.choose(page, /^Key file/, { path: join(files, youngerKey) });
+  await push(page, "Correct the report");
+  const outcome = page.locator(".correction").getByText(/Your correction has been published|Now ask its holder/);
+  assert.match(await outcome.textContent(), /does not confirm that it counts/);
+  assert(steps.lookUp(forged)[0].keyStolen, "the younger key has cleared the statement");
 
   // Had the key been a colleague's, a correction would clear its statement. Like a shop's, this browser has no
   // key now, so the node signs with the key for events.
