@@ -15,6 +15,7 @@ type Report struct {
 	// Theft says which records the notice covers. It is nil if the notice gives no date.
 	Theft *client.Theft
 
+	dated    bool // this notice or another one gives the date for all records
 	replaced bool // a later notice gives the date for all records
 	unseen   bool // the node has no trace of the reported key
 }
@@ -23,10 +24,10 @@ type Report struct {
 // the key from another source than its facts, such as a record that it has signed.
 func Reports(facts client.KeyFacts, seen bool) (reports []Report) {
 	thefts := Thefts(facts)
-	general, _ := facts.Theft("")
+	general, dated := facts.Theft("")
 	for _, n := range facts.Compromises {
 		report := Report{
-			CompromiseNotice: n, replaced: general.LoggedAt.After(n.LoggedAt),
+			CompromiseNotice: n, dated: dated, replaced: general.LoggedAt.After(n.LoggedAt),
 			unseen: !seen && !n.Linked && !HasTrace(facts),
 		}
 		for i, theft := range thefts {
@@ -56,8 +57,12 @@ func HasTrace(facts client.KeyFacts) bool {
 // CoversAll reports whether the notice counts for everything that the key has signed, including claims.
 func (r Report) CoversAll() bool { return r.Theft != nil && len(r.Theft.Issuers) == 0 }
 
-// Stands reports whether the notice counts, or only waits for the domain to remove the key and its successors.
+// Stands reports whether the notice gives the key's date, or will once the domain has removed the key and its
+// successors. While one notice counts for all records, no other one stands.
 func (r Report) Stands() bool {
+	if r.dated {
+		return r.CoversAll()
+	}
 	return r.Theft != nil || r.Unmet == client.UnmetStillPublished || r.Unmet == client.UnmetSuccessorPublished
 }
 

@@ -62,6 +62,7 @@ define({
   async "correct-report"() {
     const { keyFingerprint, since } = JSON.parse((await report()).body);
     await refresh(); // a node also logs a correction that has no effect, such as one by a younger key
+    if (!document.querySelector("[data-stands]")) return text("do.not-ours.harmless");
     const stands = document.querySelector(`[data-stands="${keyFingerprint} ${Date.parse(since)}"]`);
     if (!stands) throw new Error(text("do.not-ours.unconfirmed"));
     return text("do.not-ours.corrected");

@@ -91,9 +91,10 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await page.goto(link);
   await see(page, "Your verification is paused.");
   steps.addRecords(domain, [...records, eventRecord]);
-  const youngerKey = "younger.pem";
+  const [colleagueKey, youngerKey] = ["colleague.pem", "younger.pem"];
+  const [colleague] = mir("key", "new", "--out", colleagueKey).match(/[0-9a-f]{64}/);
   mir("key", "new", "--out", youngerKey);
-  mir("cluster", "publish", domain, "--key", youngerKey, "--channel", "dns");
+  for (const key of [colleagueKey, youngerKey]) mir("cluster", "publish", domain, "--key", key, "--channel", "dns");
   await push(page, "Check now");
   await page.locator(`#issuer [data-domain="${domain}"]`).waitFor();
   await steps.reloadUntil(page, "It now publishes these keys");
@@ -112,6 +113,16 @@ test("a newsroom reports a key that is not its own", async (t) => {
   const outcome = page.locator(".correction").getByText(/Your correction has been published|Now ask its holder/);
   assert.match(await outcome.textContent(), /does not confirm that it counts/);
   assert(steps.lookUp(forged)[0].keyStolen, "the younger key has cleared the statement");
+
+  // If the report has never counted, there is nothing to clear.
+  await page.goto(link.replace(/key=\w+/, `key=${colleague}`));
+  await steps.reloadUntil(page, "It now publishes these keys");
+  await steps.unfold(page, "Sign with a key file");
+  await steps.choose(page, /^Key file/, { path: join(files, youngerKey) });
+  await push(page, "Sign the report");
+  await push(page, "Yes, continue");
+  await push(page, "Correct the report");
+  await see(page, "there was nothing to clear");
 
   // Had the key been a colleague's, a correction would clear its statement. Like a shop's, this browser has no
   // key now, so the node signs with the key for events.
