@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/api"
+	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/testkit/testtier"
 )
 

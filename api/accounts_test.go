@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/api"
+	"mirnode/internal/serving/services/accounts"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mirnode/api"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/client"
-	"mirnode/issuers"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
 )

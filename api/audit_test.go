@@ -17,13 +17,13 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
-	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/discovery"
-	"mirnode/feed"
-	"mirnode/history"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/feed"
+	"mirnode/internal/serving/services/history"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/services/accounts"
 	"mirnode/store"
 )
 
@@ -39,7 +39,7 @@ func TestEveryRouteHasASentence(t *testing.T) {
 	}
 	for _, action := range actions {
 		if !portal.HasSentence(action) {
-			t.Errorf("words/en/audit.json has no text for %s", action)
+			t.Errorf("internal/reading/words/en/audit.json has no text for %s", action)
 		}
 	}
 	if portal.HasSentence("POST /assertions/{assertionId}/burn") || portal.HasSentence("GET /unheard-of") {

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"mirnode/api"
-	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/assertions"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"

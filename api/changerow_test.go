@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/audit"
+	"mirnode/internal/serving/services/audit"
 )
 
 // The row of a change is on disk before the answer leaves, although the route's deadline has ended

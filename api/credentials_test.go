@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // TestCredentialsOfARemovedMember: the node knows which keys and webhooks an admin created, directly or

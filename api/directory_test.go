@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirnode/api"
-	"mirnode/pages"
+	"mirnode/api/pages"
 	"mirnode/protocol"
 )
 

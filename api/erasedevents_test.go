@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"mirnode/client"
-	"mirnode/events"
+	"mirnode/internal/serving/services/events"
 	"mirnode/protocol"
 )
 

@@ -20,8 +20,8 @@ import (
 
 	"mirnode/api"
 	"mirnode/client"
-	"mirnode/feed"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/serving/services/feed"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 	"mirnode/translog"

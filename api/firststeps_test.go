@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // An assertion never gains a domain that is verified later, so the portal must say what readers

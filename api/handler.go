@@ -9,7 +9,7 @@ import (
 	"github.com/klauspost/compress/gzhttp"
 
 	"mirnode/api/internal/wire"
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 )
 
 // The sizes of the smallest answers that are compressed, in bytes.

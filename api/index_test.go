@@ -9,7 +9,7 @@ import (
 	"mirnode/api"
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/logs/logindex"
+	"mirnode/internal/serving/logs/logindex"
 )
 
 // addIndex gives the fixture's node an index, which each proved look-up brings up to date.

@@ -12,7 +12,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/words"
+	"mirnode/internal/reading/words"
 )
 
 var (

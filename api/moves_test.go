@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // adopt brings an issuer into the organisation, and takes the mail that its only owner gets.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"mirnode/api"
-	"mirnode/assertions"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/store"
 )
 

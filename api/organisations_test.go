@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/api"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // team is an organisation with a person for each role, and one for none.

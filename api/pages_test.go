@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mirnode/api"
-	"mirnode/assertions"
+	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/testkit/testtier"
 )
 

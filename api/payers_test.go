@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/client"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 func TestThePortalListsDenialsApartAndCountsStatements(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // firstSign returns the first sign that follows a marker in a page, or "".

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
+	"mirnode/internal/serving/services/accounts"
 )
 
 func TestWhoSeesThePortal(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 func TestAResetIsLoggedWithoutItsSecrets(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/client"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/view"
 )
 
 // uncached answers a request at a new API over the same store, which has rendered nothing yet.

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/api"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/testkit/guidetest"
 	"mirnode/internal/testkit/testtier"
 )

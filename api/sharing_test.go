@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 	"mirnode/protocol"
 )
 

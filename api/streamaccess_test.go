@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
-	"mirnode/audit"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/audit"
 )
 
 // heldStream is an answer that advances only while the test takes its pieces.

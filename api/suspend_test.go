@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 func TestTheOperatorSuspendsAllThatAnAccountMade(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 	"mirnode/protocol"
 )
 

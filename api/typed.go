@@ -7,9 +7,9 @@ import (
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/web"
 	"mirnode/api/internal/webportal"
-	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/iscc"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"mirnode/api"
-	"mirnode/assertions"
 	"mirnode/client"
+	"mirnode/internal/serving/services/assertions"
 	"mirnode/iscc"
 )
 

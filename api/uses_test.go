@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/api"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/client"
-	"mirnode/feed"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/feed"
 )
 
 // hooked is an issuer with one webhook.

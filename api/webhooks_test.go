@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/accounts"
 	"mirnode/client"
-	"mirnode/feed"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/feed"
 )
 
 func TestWebhooksRecordTheirCreator(t *testing.T) {

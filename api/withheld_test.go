@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/moderation/decision"
-	"mirnode/internal/moderation/restore"
+	"mirnode/internal/serving/moderation/decision"
+	"mirnode/internal/serving/moderation/restore"
 	"mirnode/protocol"
 )
 

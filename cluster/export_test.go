@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // TestProxies are proxies before a test's own listeners, without any node.

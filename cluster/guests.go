@@ -6,7 +6,7 @@ import (
 	"net"
 	"os"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // serveGuests lets other processes of this user, such as the conformance suite, publish domains for as

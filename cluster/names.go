@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/atomicfile"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

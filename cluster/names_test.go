@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"mirnode/cluster"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

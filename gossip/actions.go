@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 	"time"
 
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/serving/peers"
 )
 
 // actionKind is a kind of planner action.

@@ -13,9 +13,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
-	"mirnode/internal/logs/coverage"
+	"mirnode/internal/serving/logs/coverage"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/serving/peers"
 	"mirnode/store"
 )
 

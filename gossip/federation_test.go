@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"mirnode/gossip"
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/serving/peers"
 )
 
 var three = []string{"node1.test", "node2.test", "node3.test"}

@@ -14,8 +14,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 )
 

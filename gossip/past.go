@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"mirnode/gossip/internal/past"
-	"mirnode/internal/trust/roll"
+	"mirnode/internal/serving/trust/roll"
 )
 
 type (

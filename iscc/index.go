@@ -1,6 +1,6 @@
 package iscc
 
-import "mirnode/internal/media/hamming"
+import "mirnode/internal/base/hamming"
 
 // Index finds similar codes among up to 2³² of MaxBits, which take about 65 bytes each. The zero
 // value is empty. Searches may run at the same time, but not beside Add.

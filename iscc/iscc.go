@@ -15,7 +15,7 @@ import (
 	"math/bits"
 	"strings"
 
-	"mirnode/internal/media/hamming"
+	"mirnode/internal/base/hamming"
 )
 
 // Algorithm is the name of these codes in C2PA's list of soft bindings.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"mirnode/accounts"
-	"mirnode/events"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/events"
+	"mirnode/internal/serving/view"
 )
 
 // openAccounts opens the accounts of people who log in. Without their master key the node does

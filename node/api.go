@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirnode/api"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/view"
 )
 
 // openAPI puts the API in front of all other parts.

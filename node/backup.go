@@ -13,11 +13,11 @@ import (
 	"syscall"
 	"time"
 
-	"mirnode/backup"
 	"mirnode/internal/base/initiative"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/format/recovery"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/services/backup"
+	"mirnode/internal/serving/view"
 	"mirnode/node/internal/settings"
 	"mirnode/store"
 	"mirnode/store/kv"

@@ -18,9 +18,9 @@ import (
 
 	"filippo.io/age"
 
-	"mirnode/backup"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/traces"
 	"mirnode/node"
 	"mirnode/store/kv"

@@ -10,11 +10,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mirnode/backup"
 	"mirnode/client"
-	"mirnode/internal/moderation/budget"
-	"mirnode/internal/rules/payers"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/rules/payers"
+	"mirnode/internal/serving/services/backup"
+	"mirnode/internal/serving/view"
 )
 
 // openBudgets reads what domains have stored today.

@@ -13,9 +13,9 @@ import (
 	"strconv"
 	"syscall"
 
-	"mirnode/backup"
 	"mirnode/internal/base/filelock"
 	"mirnode/internal/base/textfile"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
 	"mirnode/node/internal/settings"

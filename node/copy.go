@@ -10,8 +10,8 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/filelock"
-	"mirnode/internal/logs/sole"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/sole"
+	"mirnode/internal/serving/view"
 )
 
 // lockSignedFile keeps a second process with the same settings away from origin.signed_file and the

@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/tlstest"
 	"mirnode/node"

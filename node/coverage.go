@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"mirnode/internal/logs/coverage"
+	"mirnode/internal/serving/logs/coverage"
 )
 
 // coverageView returns the coverage for the API, which includes the store's damage.

@@ -3,9 +3,9 @@ package node
 import (
 	"context"
 
-	"mirnode/internal/moderation/block"
-	"mirnode/internal/moderation/decision"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/moderation/block"
+	"mirnode/internal/serving/moderation/decision"
+	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/gossip/peers"
-	"mirnode/internal/moderation/erasure"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/moderation/erasure"
+	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mirnode/backup"
 	"mirnode/client"
+	"mirnode/internal/serving/services/backup"
 )
 
 // failReads makes every read of a file fail that this process has open, by swapping its descriptor for one that can

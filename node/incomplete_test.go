@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/node"

@@ -3,8 +3,8 @@ package node
 import (
 	"context"
 
-	"mirnode/internal/logs/logindex"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/logindex"
+	"mirnode/internal/serving/view"
 	"mirnode/translog"
 )
 

@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/trust/keyfacts"
-	"mirnode/internal/trust/quorum"
-	"mirnode/internal/trust/seniority"
-	"mirnode/internal/trust/timeline"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/trust/keyfacts"
+	"mirnode/internal/serving/trust/quorum"
+	"mirnode/internal/serving/trust/seniority"
+	"mirnode/internal/serving/trust/timeline"
+	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"mirnode/internal/view"
+	"mirnode/internal/serving/view"
 	"mirnode/node/internal/bulletin"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/filelock"
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/node/internal/crashes"
 	"mirnode/node/internal/server"
 	"mirnode/node/internal/settings"

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/trust/quorum"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/trust/quorum"
+	"mirnode/internal/serving/view"
 	"mirnode/store"
 )
 

@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
-	"mirnode/history"
-	"mirnode/internal/logs/partial"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/partial"
+	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/services/history"
+	"mirnode/internal/serving/view"
 )
 
 // selecting has the parts of a partial node. They are nil at a node that holds all claims.

@@ -3,9 +3,9 @@ package node
 import (
 	"context"
 
-	"mirnode/events"
-	"mirnode/history"
-	"mirnode/internal/rules/private"
+	"mirnode/internal/serving/rules/private"
+	"mirnode/internal/serving/services/events"
+	"mirnode/internal/serving/services/history"
 )
 
 // privateEvents returns the access to private events, or nil in a process that signs no events.

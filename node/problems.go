@@ -11,7 +11,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/client"
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/node/internal/server"
 )
 

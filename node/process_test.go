@@ -25,12 +25,12 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/internal/testkit/proctest"

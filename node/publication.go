@@ -4,8 +4,8 @@ import (
 	"context"
 	"crypto/ed25519"
 
-	"mirnode/internal/logs/publication"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/publication"
+	"mirnode/internal/serving/view"
 	"mirnode/translog"
 )
 

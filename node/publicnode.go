@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 )
 
 // lostTogether is how close the last contacts with two nodes are if the mirror itself went offline.

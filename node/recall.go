@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"mirnode/discovery"
-	"mirnode/internal/trust/misses"
-	"mirnode/internal/trust/recall"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/trust/misses"
+	"mirnode/internal/serving/trust/recall"
+	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 )
 

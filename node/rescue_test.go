@@ -8,7 +8,7 @@ import (
 
 	"filippo.io/age"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 )
 
 // runWithoutSchedule starts a node that commands find by its settings, and that makes no backups by itself.

@@ -12,10 +12,10 @@ import (
 
 	"mirnode/api"
 	"mirnode/client"
-	"mirnode/gossip/peers"
 	"mirnode/internal/base/dnswait"
-	"mirnode/internal/view"
-	"mirnode/issuers"
+	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/services/issuers"
+	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 )
 

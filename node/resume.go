@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"mirnode/internal/rules/resume"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/rules/resume"
+	"mirnode/internal/serving/view"
 )
 
 const (

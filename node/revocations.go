@@ -13,11 +13,11 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/backup"
 	"mirnode/client"
-	"mirnode/internal/moderation/lost"
-	"mirnode/internal/moderation/restore"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/moderation/lost"
+	"mirnode/internal/serving/moderation/restore"
+	"mirnode/internal/serving/services/backup"
+	"mirnode/internal/serving/view"
 	"mirnode/store"
 	"mirnode/store/kv"
 )

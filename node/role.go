@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/backup"
 	"mirnode/internal/base/wait"
-	"mirnode/observer"
+	"mirnode/internal/serving/services/backup"
+	"mirnode/internal/serving/services/observer"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"mirnode/api"
-	"mirnode/backup"
 	"mirnode/internal/format/damage"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/store/kv"
 )
 

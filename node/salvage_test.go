@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/backup"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/node"
 	"mirnode/store/kv"
 )

@@ -7,10 +7,10 @@ import (
 	"log/slog"
 	"time"
 
-	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/internal/format/damage"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/services/backup"
+	"mirnode/internal/serving/view"
 	"mirnode/store/kv"
 )
 

@@ -10,10 +10,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirnode/audit"
 	"mirnode/internal/format/damage"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/view"
 	"mirnode/internal/testkit/testtier"
-	"mirnode/internal/view"
 	"mirnode/store"
 )
 

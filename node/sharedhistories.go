@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"mirnode/discovery"
-	"mirnode/gossip/peers"
-	"mirnode/history"
-	histories "mirnode/internal/rules/sharing"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/peers"
+	histories "mirnode/internal/serving/rules/sharing"
+	"mirnode/internal/serving/services/history"
+	"mirnode/internal/serving/view"
 )
 
 // historyConnections bounds the requests of one [parts.historyPeers] that wait for the same peer.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/view"
+	"mirnode/internal/serving/view"
 	"mirnode/node/internal/lease"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"mirnode/internal/logs/owner"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/owner"
+	"mirnode/internal/serving/view"
 	"mirnode/node/internal/settings"
 	"mirnode/protocol"
 	"mirnode/store"

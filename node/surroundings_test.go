@@ -55,7 +55,7 @@ func TestAGatewaysPageIsNoAnswer(t *testing.T) {
 
 func TestAGatewaysPageIsNoAnswerInJavaScript(t *testing.T) {
 	const script = `
-		import { Client, NodeError } from "../pages/js/mir.js";
+		import { Client, NodeError } from "../api/pages/js/mir.js";
 		for (const url of process.argv.slice(1)) {
 			const error = await new Client(url).lookUp("ab".repeat(32)).catch((error) => error);
 			console.log(error instanceof Error && !(error instanceof NodeError) ? "no answer" : error);
@@ -70,7 +70,7 @@ func TestAGatewaysPageIsNoAnswerInJavaScript(t *testing.T) {
 
 func TestJavaScriptKeepsThePathOfANode(t *testing.T) {
 	const script = `
-		import { Client } from "../pages/js/mir.js";
+		import { Client } from "../api/pages/js/mir.js";
 		globalThis.fetch = async (url) => {
 			console.log(new URL(url).pathname);
 			return Response.json({});

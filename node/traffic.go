@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"mirnode/api"
-	"mirnode/internal/logs/sole"
+	"mirnode/internal/serving/logs/sole"
 	"mirnode/store"
 )
 

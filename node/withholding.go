@@ -3,8 +3,8 @@ package node
 import (
 	"context"
 
-	"mirnode/internal/moderation/withholding"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/moderation/withholding"
+	"mirnode/internal/serving/view"
 )
 
 // openWithholding reads what the operator withholds.

@@ -8,8 +8,8 @@ import (
 	"mirnode/api"
 	"mirnode/client"
 	"mirnode/discovery"
-	"mirnode/internal/logs/witnessing"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/witnessing"
+	"mirnode/internal/serving/view"
 	"mirnode/translog"
 )
 

@@ -17,7 +17,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/secret"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/view"
 	"mirnode/node/internal/lease"
 	"mirnode/store"
 	"mirnode/store/kv"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/backup"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/node"
 )

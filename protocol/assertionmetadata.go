@@ -3,7 +3,7 @@ package protocol
 import (
 	"slices"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Bounds of an assertion's metadata, in characters unless noted.

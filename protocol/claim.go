@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Claim is a claim that passed steps 1 to 4 of verification (docs/spec/protocol.md): it is well-formed

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // The members of a claim, in canonical order.

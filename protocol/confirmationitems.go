@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Every node stores every other node's list of keys and sightings, so an item is one short string

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/iscc"
 )
 

@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Draft is an unsigned claim. [Draft.Sign] checks its fields.

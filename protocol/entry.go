@@ -4,7 +4,7 @@ import (
 	"encoding/hex"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Entry is a leaf of a node's log. It commits to a record by hash and does not contain it, so that

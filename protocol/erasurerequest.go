@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // KindErasureRequest is the kind of an [ErasureRequest].

@@ -10,7 +10,7 @@ import (
 
 	"mirnode/internal/base/untrusted"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Bounds of an issuer's record.

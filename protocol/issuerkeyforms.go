@@ -8,7 +8,7 @@ import (
 	"encoding/pem"
 	"strings"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // keyAlgorithm is the only value that a key entry's alg may have.

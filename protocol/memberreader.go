@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/nearest"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // shape is the complete set of members that a kind of object has.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // ObservationRefresh is the longest interval at which an observer looks up a key that is in use. A

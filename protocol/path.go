@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // path is the position of a value inside metadata or another part of a document, for messages:

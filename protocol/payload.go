@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // payloadLimits bound a payload, which has up to eleven members, or six and a list of frames. The

@@ -1,8 +1,8 @@
 package protocol
 
 import (
-	"mirnode/internal/format/screen"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/screen"
+	"mirnode/internal/base/strictjson"
 )
 
 // screenMetadata rejects metadata that seems to hold personal data, in any name or value at any

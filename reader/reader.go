@@ -38,10 +38,10 @@ import (
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/ownmirror"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/report"
 	"mirnode/internal/reading/verify"
-	"mirnode/internal/trust/position"
-	"mirnode/words"
+	"mirnode/internal/reading/words"
 )
 
 // ErrUnreadable is wrapped by the error for a picture or a recording whose copies cannot be searched for,

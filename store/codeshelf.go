@@ -1,8 +1,8 @@
 package store
 
 import (
+	"mirnode/internal/base/hamming"
 	"mirnode/internal/base/mapped"
-	"mirnode/internal/media/hamming"
 	"mirnode/iscc"
 	"mirnode/store/internal/logdb"
 )

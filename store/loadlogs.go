@@ -66,7 +66,7 @@ func (s *Store) checkLogs() error {
 	return s.options.CheckLogs(statuses)
 }
 
-// markLogsOfPeers sets OfPeer from the state that package gossip/peers keeps. The domain of the node
+// markLogsOfPeers sets OfPeer from the state that package internal/serving/peers keeps. The domain of the node
 // that last ran with the data is no peer, even if it was one before an earlier release mixed the data.
 func markLogsOfPeers(tx kv.Tx, logs []LogStatus) {
 	space := func(name string) map[string][]byte { return logdb.ReadSpace(tx, name).Values }

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/store"
 	"mirnode/store/kv"

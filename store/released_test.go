@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/fixture"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"

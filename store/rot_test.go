@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 	"mirnode/protocol"

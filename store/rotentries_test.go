@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"

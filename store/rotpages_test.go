@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -57,7 +57,7 @@ soak-stories: deps
 	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EachFault|StaysQuiet' ./test/walk -lasts 35m -alone 26h
 
 soak-issuers:
-	$(SOAK_TEST) -run ManyIssuers ./issuers
+	$(SOAK_TEST) -run ManyIssuers ./internal/serving/services/issuers
 	$(IN_MEMORY) $(SOAK_TEST) -v -run ManyIssuers ./test/federation -named-issuers 20000 -relayed-issuers 8000
 
 # These tests work on clones, so they see only what has been committed.
@@ -80,9 +80,9 @@ soak-sockets: deps test-program
 
 soak-programs: deps test-program
 	scripts/test-deps soak
-	$(SOAK_TEST) -run EveryBenchmark ./bench
+	$(SOAK_TEST) -run EveryBenchmark ./cmd/internal/bench
 	$(IN_MEMORY) $(SOAK_TEST) -run NoReadGrows ./test/federation
-	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages $(call sized,-nodes 40 -days 30,-nodes 100 -days 60)
+	$(SOAK_TEST) -run OutagesQualify ./internal/serving/logs/outages $(call sized,-nodes 40 -days 30,-nodes 100 -days 60)
 	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
 	$(BOTH_TIERS) CGO_ENABLED=0 $(NO_SETTINGS) $(GO) test $(SOAK_FLAGS) -v -run ComposeOnPostgres ./test/deploy

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"mirnode/internal/base/strictjson"
 	"mirnode/internal/base/untrusted"
-	"mirnode/internal/format/strictjson"
 )
 
 // MaxForkBytes bounds a fork proof in JSON: two notes, with em dashes and newlines escaped, and

@@ -6,7 +6,7 @@ import (
 
 	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/client"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"mirnode/client"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/protocol"
 )
 

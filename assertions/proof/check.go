@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 	"mirnode/translog"
 	"mirnode/verifier"

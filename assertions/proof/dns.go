@@ -7,7 +7,7 @@ import (
 
 	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/internal/base/lazyregexp"
-	"mirnode/internal/trust/keyend"
+	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"mirnode/assertions/proof/internal/evidence"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

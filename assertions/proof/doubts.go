@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"mirnode/assertions/proof/internal/evidence"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/assertions/proof/internal/evidence"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 )
 
 // This file finds out whose statement an assertion is if its issuer has had several domains. The

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"mirnode/assertions/proof/internal/evidence"
-	"mirnode/internal/trust/keyend"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/keyend"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

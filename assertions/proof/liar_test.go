@@ -9,8 +9,8 @@ import (
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/testkit/testtier"
-	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 

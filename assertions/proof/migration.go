@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

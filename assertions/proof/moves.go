@@ -6,7 +6,7 @@ import (
 
 	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

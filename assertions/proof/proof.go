@@ -30,7 +30,7 @@
 //	gather.go, statement.go   the listed assertions go to package position, as at a node
 //	doubts.go, compare.go     whatever is missing or contradicted lowers the verdict
 //
-// pages/js/mir/proof has the same files in JavaScript.
+// api/pages/js/mir/proof has the same files in JavaScript.
 package proof
 
 import (

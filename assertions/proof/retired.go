@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/trust/keyend"
+	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

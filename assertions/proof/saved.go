@@ -11,8 +11,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/trust/keyend"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 	"mirnode/verifier"

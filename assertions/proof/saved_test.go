@@ -12,7 +12,7 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/protocol"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/internal/command/cli"
+	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/testkit/clustertest"
 )
 

@@ -18,8 +18,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirnode/internal/command"
-	"mirnode/internal/command/cli"
+	"mirnode/cmd/mir/command"
+	"mirnode/cmd/mir/internal/cli"
 )
 
 const noClaim = "claim_0000000000000000000000000000000000000000000000000000000000000000"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/internal/command/keyfile"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"

@@ -22,8 +22,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/patience"
-	"mirnode/internal/command/keyfile"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/protocol"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/spf13/cobra"
 
-	"mirnode/internal/command/cli"
+	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 )

@@ -19,9 +19,9 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/internal/command"
-	"mirnode/internal/command/cli"
-	"mirnode/internal/command/keyfile"
+	"mirnode/cmd/mir/command"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/protocol"
 )
 

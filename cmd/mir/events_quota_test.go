@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/command/cli"
+	"mirnode/cmd/mir/internal/cli"
 )
 
 // TestQuotaEndsAList sends a list to a home whose plan has a quota: it takes one event and refuses the

@@ -21,10 +21,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"mirnode/cluster"
+	"mirnode/cmd/mir/command"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/command"
-	"mirnode/internal/command/cli"
-	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
 )
 

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"testing"
 
-	"mirnode/internal/command"
-	"mirnode/internal/command/cli"
-	"mirnode/internal/command/keyfile"
+	"mirnode/cmd/mir/command"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 )
 
 func TestWritesToOneKeyDocumentLoseNoKey(t *testing.T) {

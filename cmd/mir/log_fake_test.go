@@ -21,7 +21,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"mirnode/internal/command/keyfile"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/command/cli"
+	"mirnode/cmd/mir/internal/cli"
 )
 
 // TestLogOfANodeWithoutDomain requests the log of a node that keeps none.

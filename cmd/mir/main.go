@@ -9,9 +9,9 @@ import (
 	"context"
 	"os"
 
+	"mirnode/cmd/mir/command"
+	"mirnode/cmd/mir/internal/cli"
 	_ "mirnode/cmd/mir/internal/earlyhangup" // a starting node survives SIGHUP
-	"mirnode/internal/command"
-	"mirnode/internal/command/cli"
 )
 
 func main() {

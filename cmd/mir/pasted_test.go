@@ -11,10 +11,10 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/cmd/mir/command"
+	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/command"
-	"mirnode/internal/command/cli"
 )
 
 // TestPastedSecrets checks that a secret in place of a name gives a helpful error, and gets into no

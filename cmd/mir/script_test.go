@@ -17,10 +17,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"mirnode/cluster"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/encodingtest"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/patience"
-	"mirnode/internal/command/cli"
-	"mirnode/internal/command/encodingtest"
-	"mirnode/internal/command/keyfile"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"

@@ -19,10 +19,10 @@ import (
 
 	"github.com/miekg/dns"
 
+	"mirnode/cmd/mir/command"
+	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/seam"
-	"mirnode/internal/command"
-	"mirnode/internal/command/cli"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/dnstest"
 	"mirnode/internal/testkit/tlstest"

@@ -16,13 +16,13 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/command/demopictures"
 	"mirnode/internal/media/attachment"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/stage/demopictures"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/voice"
-	"mirnode/internal/trust/position"
 	"mirnode/reader"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/command/cli"
+	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/guidetest"
 	"mirnode/internal/testkit/proctest"

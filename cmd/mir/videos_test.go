@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"mirnode/cluster"
-	"mirnode/internal/command/demopictures"
+	"mirnode/internal/stage/demopictures"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/voice"

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/strictjson"
 	"mirnode/internal/base/textfile"
-	"mirnode/internal/format/strictjson"
 )
 
 //go:embed */*.json

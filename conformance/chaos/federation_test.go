@@ -25,7 +25,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/logread"
 	"mirnode/conformance/peer"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

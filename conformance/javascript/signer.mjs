@@ -4,7 +4,7 @@
 //
 // KEY is a private key in PEM. It prints the signed claim, or the reason for refusing the draft and exits with 1.
 import { readFileSync } from "node:fs";
-import { importKey, Rejection, signClaim } from "../../pages/js/mir.js";
+import { importKey, Rejection, signClaim } from "../../api/pages/js/mir.js";
 
 try {
   const key = await importKey(readFileSync(process.argv[2], "utf8"));

@@ -9,7 +9,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/program"
 	"mirnode/internal/base/patience"
-	"mirnode/internal/format/screen"
+	"mirnode/internal/base/screen"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
@@ -65,7 +65,7 @@ func TestScreensAgree(t *testing.T) {
 	}
 	node := proctest.NodeJS(t.Context(), t, "--input-type=module", "-e", `
 		import { readFileSync } from "node:fs";
-		import { screen } from "../../pages/js/mir/screen.js";
+		import { screen } from "../../api/pages/js/mir/screen.js";
 		console.log(JSON.stringify(JSON.parse(readFileSync(0)).map(([name, text]) => {
 			try {
 				screen({ kind: "string", text }, "x", name);

@@ -8,9 +8,9 @@
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { Rejection, verifyClaim } from "../../pages/js/mir.js";
-import { judge } from "../../pages/js/mir/claim.js";
-import { readKeys } from "../../pages/js/mir/keys.js";
+import { Rejection, verifyClaim } from "../../api/pages/js/mir.js";
+import { judge } from "../../api/pages/js/mir/claim.js";
+import { readKeys } from "../../api/pages/js/mir/keys.js";
 
 /** @typedef {Buffer<ArrayBuffer>} Bytes */
 

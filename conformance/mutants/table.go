@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 //go:embed table.json

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"mirnode/conformance/logread"
+	"mirnode/conformance/reference/index"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/testkit/reference/index"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 
 	"mirnode/conformance/logread"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

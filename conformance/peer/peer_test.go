@@ -20,7 +20,7 @@ import (
 	"mirnode/conformance/logread"
 	"mirnode/conformance/peer"
 	"mirnode/conformance/vectors"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

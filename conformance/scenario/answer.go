@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Bounds of the JSON in an answer, which has some thousand records at most.

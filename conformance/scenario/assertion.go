@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // assertionStep makes and signs an assertion: ${a1} is the body of POST /assertions, ${a1.id} its

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"mirnode/conformance/logread"
-	"mirnode/internal/testkit/reference/index"
+	"mirnode/conformance/reference/index"
 )
 
 // indexedLog is one log in the answer of GET /log/index, or of a proved look-up.

@@ -9,7 +9,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // insidePrefix are loopback addresses to which no node may connect, where the suite listens. They

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"testing"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // A node that connects to a forbidden address is detected, and others are not accused.

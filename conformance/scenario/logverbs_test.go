@@ -18,7 +18,7 @@ import (
 	"mirnode/conformance/logread"
 	"mirnode/conformance/peer"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

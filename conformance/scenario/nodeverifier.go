@@ -13,7 +13,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"mirnode/conformance/cases"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // registry is a node with configurable verdicts and mistakes.

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // member is one member of a payload or of a request's body.

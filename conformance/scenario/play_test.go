@@ -19,7 +19,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )

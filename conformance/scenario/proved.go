@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/url"
 
-	"mirnode/internal/testkit/reference/index"
+	"mirnode/conformance/reference/index"
 )
 
 // provedArgs are the members of "proved".

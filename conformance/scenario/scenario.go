@@ -84,7 +84,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/peer"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // NodeAddress is the address of a node.

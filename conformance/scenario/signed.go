@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // signedStep is common to the steps "assertion" and "revocation": how a payload is changed, encoded

@@ -12,7 +12,7 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/internal/base/nearest"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Bounds of a step.

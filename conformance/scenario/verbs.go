@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"strings"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // verb runs a step.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

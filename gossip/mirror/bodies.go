@@ -10,8 +10,8 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/gossip/peers"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 )

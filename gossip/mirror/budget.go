@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 	"mirnode/store"
 )
 

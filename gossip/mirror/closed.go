@@ -1,6 +1,6 @@
 package mirror
 
-import "mirnode/gossip/peers"
+import "mirnode/internal/serving/peers"
 
 // closures is a Registry that also knows which nodes have closed.
 type closures interface {

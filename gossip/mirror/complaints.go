@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"sync"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 )

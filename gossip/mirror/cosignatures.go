@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"mirnode/internal/trust/declaration"
+	"mirnode/internal/serving/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
 )

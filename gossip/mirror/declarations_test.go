@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/trust/declaration"
+	"mirnode/internal/serving/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
 )

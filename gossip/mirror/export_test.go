@@ -3,7 +3,7 @@ package mirror
 import (
 	"context"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"mirnode/gossip/peers"
 	"mirnode/internal/format/loglist"
+	"mirnode/internal/serving/peers"
 )
 
 // This file finds out what a mirror's named nodes held at its first start: see [budget.History].

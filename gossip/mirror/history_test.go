@@ -10,7 +10,7 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/internal/format/loglist"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 	"mirnode/protocol"
 )
 

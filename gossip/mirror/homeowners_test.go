@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 )
 

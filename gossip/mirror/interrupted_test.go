@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/serving/peers"
 )
 
 // badLink carries the requests of a real peers.Client. All answers share its rate.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -8,11 +8,11 @@ import (
 
 	answers "mirnode/client"
 	"mirnode/gossip/mirror"
-	"mirnode/history"
-	"mirnode/internal/trust/declaration"
-	"mirnode/internal/trust/keyfacts"
-	"mirnode/internal/trust/keyhistory"
-	"mirnode/internal/trust/quorum"
+	"mirnode/internal/serving/services/history"
+	"mirnode/internal/serving/trust/declaration"
+	"mirnode/internal/serving/trust/keyfacts"
+	"mirnode/internal/serving/trust/keyhistory"
+	"mirnode/internal/serving/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 )

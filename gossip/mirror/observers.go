@@ -3,9 +3,9 @@ package mirror
 import (
 	"errors"
 
-	"mirnode/internal/logs/owner"
-	"mirnode/internal/trust/quorum"
-	"mirnode/internal/trust/roll"
+	"mirnode/internal/serving/logs/owner"
+	"mirnode/internal/serving/trust/quorum"
+	"mirnode/internal/serving/trust/roll"
 )
 
 // Package roll decides whose word counts. This file connects it to the peer registry.

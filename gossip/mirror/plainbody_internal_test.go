@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"testing"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/protocol"
 )
 

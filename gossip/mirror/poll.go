@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"net/url"
 
-	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -5,8 +5,8 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"mirnode/gossip/peers"
 	"mirnode/internal/base/recent"
+	"mirnode/internal/serving/peers"
 	"mirnode/store"
 )
 

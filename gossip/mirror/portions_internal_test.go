@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 )
 
 func TestASlowPeersPortionGrowsInSmallSteps(t *testing.T) {

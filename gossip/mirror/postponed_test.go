@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 	"mirnode/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 )

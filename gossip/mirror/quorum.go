@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/trust/quorum"
+	"mirnode/internal/serving/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/internal/trust/quorum"
+	"mirnode/internal/serving/trust/quorum"
 )
 
 // reconsiderEvery is how often the observers are compared with those of the last check.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

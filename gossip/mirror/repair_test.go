@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 
 	"mirnode/gossip/mirror"
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 )
 
 // retiring is a registry that knows one retired log.

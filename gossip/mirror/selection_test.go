@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
-	"mirnode/internal/logs/partial"
+	"mirnode/internal/serving/logs/partial"
 	"mirnode/protocol"
 	"mirnode/store"
 )

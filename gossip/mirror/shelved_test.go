@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
+	"mirnode/internal/serving/trust/declaration"
 	"mirnode/internal/testkit/testtier"
-	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
 )

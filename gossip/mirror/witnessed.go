@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/translog"
 )
 

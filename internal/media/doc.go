@@ -1,5 +1,5 @@
 // Package media has no code of its own. The packages below it lead from a picture, a video or a recording to the
-// statements about the file that it is a copy of. pages/js takes the same steps in a browser.
+// statements about the file that it is a copy of. api/pages/js takes the same steps in a browser.
 //
 // # From the file to its codes
 //
@@ -22,12 +22,12 @@
 //
 // # From the codes to the match
 //
-//  1. A node finds the published content codes that are near the reader's ([mirnode/internal/media/hamming]), and
+//  1. A node finds the published content codes that are near the reader's ([mirnode/internal/base/hamming]), and
 //     package likeness grades each such match. The node also finds the warnings whose keypoints or sound have words
 //     in common with the reader's.
 //  2. The reader's device compares its own file with each match's detail code, frames or sound. The package that
 //     has made a code also compares it.
-//  3. [mirnode/internal/trust/position] decides from these outcomes what the reader is told.
+//  3. [mirnode/internal/reading/position] decides from these outcomes what the reader is told.
 //
 // If nothing is on record, [mirnode/internal/media/labels] reports what the file says about itself.
 package media

@@ -1,5 +1,5 @@
 // Package signing decides which codes a signer publishes for a file. Every command and the demo use it.
-// pages/portal/js/signing.js is its twin, and both follow testdata/vectors.json.
+// api/pages/portal/js/signing.js is its twin, and both follow testdata/vectors.json.
 //
 // Codes come in families, each of which is one record or a short series. Three things decide about them:
 //
@@ -16,12 +16,12 @@ package signing
 import (
 	"slices"
 
+	"mirnode/internal/media"
 	"mirnode/internal/media/attachment"
 	"mirnode/internal/media/footage"
 	"mirnode/internal/media/keypoint"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/sound"
-	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
 

@@ -1,6 +1,6 @@
 // Prints the node that answers about a picture, for reader_test.go.
 import { readFileSync } from "node:fs";
-import { Reader } from "../../pages/js/reader.js";
+import { Reader } from "../../api/pages/js/reader.js";
 
 const [nodes, file] = process.argv.slice(2);
 const pixels = { width: 64, height: 64, data: Uint8Array.from({ length: 4 * 64 * 64 }, (_, i) => (i * i) % 251) };

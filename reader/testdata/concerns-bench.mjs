@@ -1,6 +1,6 @@
 // Compares a picture's change a million times with one of 10,000 uploads, and prints the processor time.
 import { randomBytes } from "node:crypto";
-import { concerns } from "../../pages/js/mir.js";
+import { concerns } from "../../api/pages/js/mir.js";
 
 const letter = (byte) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"[byte % 32];
 const code = () => ["ISCC:EED7", ...Array.from(randomBytes(50), letter), "A"].join("");

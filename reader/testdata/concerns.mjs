@@ -1,7 +1,7 @@
 // Checks `concerns` against the pairs of codes that concerns_test.go sends.
 import assert from "node:assert/strict";
 import { json } from "node:stream/consumers";
-import { concerns } from "../../pages/js/mir.js";
+import { concerns } from "../../api/pages/js/mir.js";
 
 for (const { Own, Published, Similar } of await json(process.stdin)) {
   const change = { assertion: { artifactHash: "denied" }, codes: [Published] };

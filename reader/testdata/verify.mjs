@@ -1,7 +1,7 @@
 // Checks the file of each request that verify_test.go sends, and prints the result or the error on one line.
 import { existsSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { Reader } from "../../pages/js/reader.js";
+import { Reader } from "../../api/pages/js/reader.js";
 
 for await (const line of createInterface({ input: process.stdin })) {
   const { Nodes, File, NoKeyLookup, OwnMirror } = JSON.parse(line);

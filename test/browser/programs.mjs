@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import sharp from "sharp";
-import { Reader } from "../../pages/js/reader.js";
+import { Reader } from "../../api/pages/js/reader.js";
 
 const { PROGRAM, GO_READER, FILES, SITE, MIR_OWN_MIRROR } = /** @type {Record<string, string>} */ (process.env);
 
@@ -29,7 +29,7 @@ async function decoded(path) {
   return { pixels: { data, ...info } };
 }
 
-/** @type {Record<string, (name: string) => Promise<import("../../pages/js/reader.js").Result>>} */
+/** @type {Record<string, (name: string) => Promise<import("../../api/pages/js/reader.js").Result>>} */
 export const programs = {
   "the command": async (name) => JSON.parse(attempt("lookup", name, "--json", "--search-sound").stdout).answer,
   Go: async (name) => inGo(join(FILES, name)),

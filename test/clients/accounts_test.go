@@ -24,8 +24,8 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"mirnode/cluster"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/clustertest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 )

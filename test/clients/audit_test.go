@@ -23,9 +23,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
@@ -115,7 +115,7 @@ func TestRewrittenRowIsExposed(t *testing.T) {
 	c.Must(c.Stop(0))
 	db, err := kv.OpenBolt(filepath.Join(c.Node(0).DataDir, "audit.db"), time.Second)
 	c.Must(err)
-	c.Must(db.Update(func(tx kv.Tx) error { // by audit/file.go
+	c.Must(db.Update(func(tx kv.Tx) error { // by internal/serving/services/audit/file.go
 		rows, roots, tile := tx.Bucket([]byte("rows")), tx.Bucket([]byte("roots")), []byte(nil)
 		for i := range byte(rows.Sequence()) {
 			key := []byte{7: i}

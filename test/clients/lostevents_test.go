@@ -7,8 +7,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/cluster/market"
 	"mirnode/internal/testkit/clustertest"
-	"mirnode/internal/testkit/market"
 	"mirnode/internal/testkit/testtier"
 )
 

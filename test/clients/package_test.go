@@ -19,10 +19,10 @@ import (
 func TestPackageTypesAreCurrent(t *testing.T) {
 	proctest.NodeProgram(t)
 	fresh := t.TempDir()
-	compare := proctest.Command(t.Context(), t, "sh", "-c", `scripts/npm-types "$0" && diff -r pages/js/types "$0"`, fresh)
+	compare := proctest.Command(t.Context(), t, "sh", "-c", `scripts/npm-types "$0" && diff -r api/pages/js/types "$0"`, fresh)
 	compare.Dir = filepath.Join("..", "..")
 	if out, err := compare.CombinedOutput(); err != nil {
-		t.Errorf("pages/js/types is out of date (%v): run scripts/npm-types\n%s", err, out)
+		t.Errorf("api/pages/js/types is out of date (%v): run scripts/npm-types\n%s", err, out)
 	}
 }
 

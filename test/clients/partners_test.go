@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/dnstest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )

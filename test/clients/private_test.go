@@ -17,9 +17,9 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/dnstest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"

@@ -12,10 +12,10 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/reading/words"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/iscc"
 	"mirnode/protocol"
-	"mirnode/words"
 )
 
 // TestABlockIsOneNodesOwnDecision has the second node block a domain, with the issuer that has verified

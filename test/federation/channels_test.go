@@ -9,9 +9,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )

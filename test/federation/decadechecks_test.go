@@ -13,9 +13,9 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/reading/words"
 	"mirnode/protocol"
-	"mirnode/words"
 )
 
 // check waits until the nodes give the newsroom's sentences, age and order as at the start.

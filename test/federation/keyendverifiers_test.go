@@ -18,8 +18,8 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/testkit/proctest"
-	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/reader"
 )

@@ -12,10 +12,10 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/base/seam"
+	"mirnode/internal/reading/words"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/node"
 	"mirnode/protocol"
-	"mirnode/words"
 )
 
 // test/browser has the test that a mirror's look-ups send nothing, and the stories compare its answers with

@@ -12,7 +12,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/command/demopictures"
+	"mirnode/internal/stage/demopictures"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )

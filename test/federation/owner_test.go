@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	backups "mirnode/backup"
 	"mirnode/cluster"
-	"mirnode/internal/logs/owner"
+	"mirnode/internal/serving/logs/owner"
+	backups "mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/store"
 )

@@ -214,7 +214,7 @@ func (p *proving) passOffSavedRevocation() {
 // withdrawn, and how many revocations it ignores.
 func (p *proving) scriptFinds(page, want string) {
 	p.t.Helper()
-	const script = `import { savedKeys, verifySaved } from "../../pages/js/mir.js";
+	const script = `import { savedKeys, verifySaved } from "../../api/pages/js/mir.js";
 		import { text } from "node:stream/consumers";
 		const page = await text(process.stdin);
 		const { domain, withdrawn, ignored = 0 } = (await verifySaved(page, savedKeys(page))).assertions[0].decided;

@@ -12,7 +12,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -13,9 +13,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/cluster/market"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
-	"mirnode/internal/testkit/market"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )

@@ -10,9 +10,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/cluster/market"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
-	"mirnode/internal/testkit/market"
 )
 
 // The customer's account is at node 0, and the two shops are at nodes 1 and 2. Each node blocks the first

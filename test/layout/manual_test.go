@@ -42,7 +42,7 @@ func TestManualNeedsNoInternalSource(t *testing.T) {
 func TestTableOfCautions(t *testing.T) {
 	t.Chdir(root)
 	var rows []string
-	for _, constant := range syntaxIn[*ast.ValueSpec](t, "internal/trust/position/*.go") {
+	for _, constant := range syntaxIn[*ast.ValueSpec](t, "internal/reading/position/*.go") {
 		kind, ok := constant.Type.(*ast.Ident)
 		if !ok || kind.Name != "Caution" || len(constant.Values) == 0 {
 			continue

@@ -76,7 +76,7 @@ func checkNamedTests(t *testing.T, passage, shownBy string) {
 func TestAccountsKnowNoClaims(t *testing.T) {
 	t.Chdir(root)
 	for _, p := range listPackages(t) {
-		if p.ImportPath != "mirnode/accounts" {
+		if p.ImportPath != "mirnode/internal/serving/services/accounts" {
 			continue
 		}
 		for _, imported := range p.Imports {

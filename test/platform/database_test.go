@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/pgtest"
-	"mirnode/internal/testkit/testnet"
 )
 
 var (

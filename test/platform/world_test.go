@@ -22,9 +22,9 @@ import (
 
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 

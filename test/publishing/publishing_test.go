@@ -63,7 +63,7 @@ func TestPublishingUnderAPublicPath(t *testing.T) {
 		scripts/set-module-path example.com/mistyped/mirnode
 		scripts/set-module-path `+release.Path+`
 		if git grep -l example.com/mistyped/ -- . ':!test/publishing'; then exit 1; fi
-		git diff --exit-code -- deploy configs pages/js docs/reference/javascript.md ":!*.go"
+		git diff --exit-code -- deploy configs api/pages/js docs/reference/javascript.md ":!*.go"
 		git -c user.name=Owner -c user.email=owner@example.com commit --quiet --all --message 'Set the path'
 		scripts/set-module-path `+release.Path+`
 		make test`)

@@ -19,7 +19,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

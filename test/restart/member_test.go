@@ -13,8 +13,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/bubble"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/node"
 )
 

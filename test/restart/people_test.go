@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/logs/logindex"
 	"mirnode/internal/media/keypoint"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/serving/logs/logindex"
+	"mirnode/internal/stage/testnet"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

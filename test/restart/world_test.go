@@ -17,8 +17,8 @@ import (
 
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/seam"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/bubble"
-	"mirnode/internal/testkit/testnet"
 )
 
 // These times pass on the bubble's clock.

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/words"
+	"mirnode/internal/reading/words"
 )
 
 // An answer has the values of a node's JSON by their paths, such as ".assertion.revoked".

@@ -9,7 +9,7 @@ import (
 	"encoding/pem"
 	"time"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // newAuthority returns a certificate authority that outlasts every story. That of testnet ends after 90 days.

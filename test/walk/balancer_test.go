@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"mirnode/internal/base/seam"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/testtier"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

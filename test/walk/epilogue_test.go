@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/testkit/testnet"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/stage/testnet"
 )
 
 // The epilogue follows a story's checks with ordinary events, none of which may change the past.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 var faultVerbs = []verb{

@@ -17,9 +17,9 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"mirnode/client"
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/pgtest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
 )
 

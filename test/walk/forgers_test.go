@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/conformance/peer"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 

@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )

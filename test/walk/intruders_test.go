@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 // Each intrusion ends with the domain's records as they were. The owner reports it with "disown".

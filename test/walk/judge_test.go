@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"time"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/bubble"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/node"
 	"mirnode/protocol"
 )

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/testkit/testtier"
-	"mirnode/internal/trust/position"
 )
 
 // In these stories the nodes name different peers, so they need not agree. Only the founders a and b have

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/protocol"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/internal/testkit/pgtest"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 )
 
 // This file compares each node with what people were promised, because all nodes can be wrong alike.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/testkit/testnet"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/testtier"
 )
 

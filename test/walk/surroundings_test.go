@@ -12,10 +12,10 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/dnstest"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
-	"mirnode/internal/trust/position"
 	"mirnode/reader"
 )
 

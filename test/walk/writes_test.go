@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/internal/testkit/testtier"
 )

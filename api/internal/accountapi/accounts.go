@@ -5,11 +5,11 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/rules/personal"
+	"mirnode/internal/serving/rules/personal"
+	"mirnode/internal/serving/services/accounts"
 )
 
 func (a *API) showSession(_ *gin.Context, s *accounts.Session) (any, error) {

@@ -8,14 +8,14 @@
 package accountapi
 
 import (
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/rules/organisation"
-	"mirnode/internal/rules/personal"
-	"mirnode/internal/rules/sharing"
-	"mirnode/internal/rules/solddomain"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/rules/personal"
+	"mirnode/internal/serving/rules/sharing"
+	"mirnode/internal/serving/rules/solddomain"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // API has the handlers for accounts and organisations. It is safe for concurrent use.

@@ -3,11 +3,11 @@ package accountapi
 import (
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // newIssuer is POST /issuers: people make issuers for their organisations.

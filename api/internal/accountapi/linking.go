@@ -8,10 +8,10 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/services/accounts"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // requestLink is POST /auth/magic-link. The answer is the same whether the address has an account or

@@ -3,10 +3,10 @@ package accountapi
 import (
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 func describeOrganisations(all []accounts.Organisation) []client.Organisation {

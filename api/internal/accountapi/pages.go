@@ -8,11 +8,11 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages/portal"
 	"mirnode/internal/format/language"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // The pages, by their templates.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 func writeCeremony(c *gin.Context, ceremony *accounts.Ceremony, err error) error {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // askAsClient is POST /auth/device: the device authorization request of RFC 8628, a form.

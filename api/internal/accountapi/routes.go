@@ -5,8 +5,8 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/audit"
 )
 
 // Routes returns the routes for people who log in, and for their organisations.

@@ -8,15 +8,15 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/hosted"
-	"mirnode/internal/rules/checklist"
-	"mirnode/internal/rules/organisation"
-	"mirnode/internal/rules/solddomain"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/rules/checklist"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/rules/solddomain"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // soldDomainView is what the page about domains with a new owner shows.

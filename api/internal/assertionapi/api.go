@@ -10,12 +10,12 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
-	"mirnode/hosted"
-	"mirnode/internal/logs/coverage"
-	"mirnode/internal/logs/logindex"
-	"mirnode/internal/moderation/budget"
-	"mirnode/internal/rules/imports"
+	"mirnode/internal/serving/logs/coverage"
+	"mirnode/internal/serving/logs/logindex"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/rules/imports"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/iscc"
 )
 

@@ -12,11 +12,11 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/secret"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/services/assertions"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"mirnode/api/internal/wire/wiretest"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 func FuzzDecodeLookup(f *testing.F) {

@@ -9,9 +9,9 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/rules/imports"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/rules/imports"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/logs/logindex"
+	"mirnode/internal/serving/logs/logindex"
 	"mirnode/protocol"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 // Routes returns the routes for assertions. A look-up of many files counts against its API key's

@@ -8,10 +8,10 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
-	"mirnode/audit"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -9,8 +9,8 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/internal/rules/organisation"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/audit"
 )
 
 // API has the handlers for the access log. It is safe for concurrent use.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Clients check that an export's last line ends with a number, so the last column must stay one.

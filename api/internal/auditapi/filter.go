@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/services/audit"
 )
 
 // rowFilters are the parameters that select rows by a field. A value that no row can have is refused:

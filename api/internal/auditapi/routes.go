@@ -2,7 +2,7 @@ package auditapi
 
 import (
 	"mirnode/api/internal/wire"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 // Routes returns the route for the access log. It has no deadline, because an export takes as long

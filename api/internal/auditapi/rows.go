@@ -11,9 +11,9 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // auditEvents is GET /audit/events.

@@ -8,12 +8,12 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/hosted"
 	"mirnode/internal/base/lazyregexp"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // This file writes the access log. The middleware and the handlers fill a request's row, and the

@@ -4,8 +4,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/hosted"
-	"mirnode/internal/rules/organisation"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // Actor returns who acts for the issuer in the request's path: any member of its organisation, or one

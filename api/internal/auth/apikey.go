@@ -7,7 +7,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // APIKeyHeader has an issuer's API key (x-api-key). Its value is a secret: it is in no log line and

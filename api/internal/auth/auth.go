@@ -10,16 +10,16 @@ import (
 	"context"
 	"net/http"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/gossip/peers"
-	"mirnode/hosted"
-	"mirnode/internal/moderation/block"
-	"mirnode/internal/moderation/budget"
-	"mirnode/internal/rules/organisation"
-	"mirnode/issuers"
+	"mirnode/internal/serving/moderation/block"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
+	"mirnode/internal/serving/services/issuers"
 )
 
 // Callers finds the hosted issuer behind a request, and says what its status allows.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // The cookies of people who log in. The prefix has browsers take them from this very host alone, over

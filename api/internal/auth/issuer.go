@@ -8,9 +8,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/rules/organisation"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/store"
 )
 

@@ -3,7 +3,7 @@ package auth
 import (
 	"github.com/gin-gonic/gin"
 
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // memberCaller returns the caller for a request about an issuer that a member of its organisation

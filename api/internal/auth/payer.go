@@ -8,9 +8,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // This file enforces [wire.Route.Pays]. Each way of finding out who sent a request ends in admit, so no

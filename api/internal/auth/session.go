@@ -6,9 +6,9 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // PersonHandler answers a request of a person who is logged in: with a value for JSON, or a

@@ -5,8 +5,8 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // OpenStream begins an answer that the public API sends piece by piece. The request is logged now, and

@@ -12,7 +12,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/rules/intake"
+	"mirnode/internal/serving/rules/intake"
 	"mirnode/protocol"
 )
 

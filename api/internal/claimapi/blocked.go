@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirnode/client"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/store"
 )
 

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"mirnode/api/internal/wire"
-	"mirnode/events"
 	"mirnode/internal/base/nearest"
+	"mirnode/internal/base/strictjson"
 	"mirnode/internal/base/userid"
 	"mirnode/internal/format/eventlist"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/rules/partner"
+	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/services/events"
 )
 
 const (

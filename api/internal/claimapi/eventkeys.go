@@ -6,8 +6,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/events"
-	"mirnode/internal/rules/partner"
+	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/services/events"
 )
 
 // showEventKeys is GET /issuers/{issuerId}/events/key.

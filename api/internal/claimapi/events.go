@@ -8,9 +8,9 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/events"
-	"mirnode/hosted"
-	"mirnode/internal/rules/partner"
+	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/services/events"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // sendEvents is POST /events and POST /v1/events: one event, or up to wire.MaxBatch. Each becomes a

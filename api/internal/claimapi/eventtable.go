@@ -13,10 +13,10 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/events"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/eventlist"
-	"mirnode/internal/rules/partner"
+	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/services/events"
 )
 
 // eventQuery is the query of a request with events.

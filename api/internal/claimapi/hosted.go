@@ -7,7 +7,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // hostedEvents is where the clients of the hosted MIR service send their events.

@@ -6,7 +6,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/logs/partial"
+	"mirnode/internal/serving/logs/partial"
 	"mirnode/store"
 )
 

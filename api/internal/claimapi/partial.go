@@ -7,9 +7,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/client"
-	"mirnode/gossip/peers"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/logs/partial"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/logs/partial"
+	"mirnode/internal/serving/peers"
 	"mirnode/store"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/hosted"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/rules/intake"
-	"mirnode/internal/trust/keyhistory"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/rules/intake"
+	"mirnode/internal/serving/services/hosted"
+	"mirnode/internal/serving/trust/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -7,8 +7,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/hosted"
-	"mirnode/internal/rules/intake"
+	"mirnode/internal/serving/rules/intake"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // submitClaim is POST /claims.

@@ -11,11 +11,11 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
 	"mirnode/client"
-	"mirnode/hosted"
-	"mirnode/internal/moderation/budget"
-	"mirnode/internal/rules/partner"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -8,7 +8,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/feed"
+	"mirnode/internal/serving/services/feed"
 )
 
 // Domains returns the domain that an issuer has verified, or refuses an issuer without one.

@@ -11,9 +11,9 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/feed"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/feed"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // feedHandler answers a request about an issuer's feed with a value for JSON.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/hosted"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // Routes returns the routes for feeds and webhooks. No status of an issuer and no end of a plan

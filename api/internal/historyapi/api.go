@@ -4,15 +4,15 @@
 package historyapi
 
 import (
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/history"
-	"mirnode/internal/logs/coverage"
-	"mirnode/internal/rules/partner"
-	"mirnode/internal/rules/personal"
-	"mirnode/internal/rules/sharing"
+	"mirnode/internal/serving/logs/coverage"
+	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/rules/personal"
+	"mirnode/internal/serving/rules/sharing"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/history"
 )
 
 // API has the handlers for histories and links. It is safe for concurrent use.

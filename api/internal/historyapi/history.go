@@ -13,13 +13,13 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
 	"mirnode/client"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/moderation/budget"
-	"mirnode/internal/rules/partner"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 )
 
 var errByEmail = wire.BadRequest("send the subject or the userExternalId that you use for the person",

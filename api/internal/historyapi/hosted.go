@@ -7,10 +7,10 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
 	"mirnode/client"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 )
 
 var errNoEvents = refusal.New(refusal.NotFound, "GET /history answers with an empty history instead",

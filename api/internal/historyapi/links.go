@@ -7,14 +7,14 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
+	"mirnode/internal/base/strictjson"
 	"mirnode/internal/format/lookalike"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/rules/personal"
+	"mirnode/internal/serving/rules/personal"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // invite is POST /links.

@@ -5,10 +5,10 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/history"
-	"mirnode/internal/moderation/budget"
-	"mirnode/internal/rules/sharing"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/rules/sharing"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/history"
 )
 
 // Routes returns the routes for histories, for links, and for who asked what.

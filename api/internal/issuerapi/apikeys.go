@@ -9,7 +9,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 )
 
 const (

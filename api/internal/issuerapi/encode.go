@@ -5,7 +5,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -15,8 +15,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/moderation/withholding"
-	"mirnode/issuers"
+	"mirnode/internal/serving/moderation/withholding"
+	"mirnode/internal/serving/services/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -6,9 +6,9 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/hosted"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // Routes returns the routes for issuers.

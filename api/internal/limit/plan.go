@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/hosted"
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // budgetOfUse names the budget of each use, in headers and metrics, and says what it is for.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // Quotas count what issuers use in a day and in a month, as package hosted does.

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"slices"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // withAccounts refuses the request on a node without accounts.

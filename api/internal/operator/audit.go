@@ -8,9 +8,9 @@ import (
 
 	"mirnode/api/internal/auditapi"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/audit"
 )
 
 // adminAuditEvents is GET /admin/audit/events: everybody's rows.

@@ -8,8 +8,8 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/gossip/peers"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/peers"
 )
 
 // purgePatience is how long a request waits for a purge before it says that the purge goes on.

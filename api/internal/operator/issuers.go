@@ -10,7 +10,7 @@ import (
 	"mirnode/api/internal/issuerapi"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

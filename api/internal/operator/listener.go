@@ -12,9 +12,9 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
 	"mirnode/internal/base/secret"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/services/audit"
 )
 
 // orderHandler carries out a request, and returns the answer as a value for JSON.

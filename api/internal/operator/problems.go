@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"mirnode/client"
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 )
 
 // WatchProblems looks for the node's problems until ctx ends, and logs when each begins and ends.

@@ -6,7 +6,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/logs/sole"
+	"mirnode/internal/serving/logs/sole"
 )
 
 // acknowledgeRestore is POST /admin/restore/acknowledge.

@@ -9,7 +9,7 @@ import (
 
 	"mirnode/api/internal/statusapi"
 	"mirnode/client"
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 )
 
 // status is a [client.Status] whose peers leave out what is not known, as in GET /peers.

@@ -5,8 +5,8 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/moderation/withholding"
 )
 
 // withholdingRoutes returns the routes that withhold assertions and issuers, if the node can.

@@ -14,7 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/planner"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

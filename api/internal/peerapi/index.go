@@ -11,7 +11,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/logs/logindex"
+	"mirnode/internal/serving/logs/logindex"
 	"mirnode/protocol"
 )
 

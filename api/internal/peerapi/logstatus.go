@@ -12,8 +12,8 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/gossip/peers"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 )
 
 // peerListAge is how long the list of peers is kept. To build it takes locks, and checks of

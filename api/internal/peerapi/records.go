@@ -10,7 +10,7 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/store"
 )
 

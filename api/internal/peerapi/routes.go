@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 // Routes returns the logs, which anybody can read, and what nodes ask each other.

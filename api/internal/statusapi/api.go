@@ -10,10 +10,10 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/gossip/peers"
-	"mirnode/hosted"
-	"mirnode/internal/logs/coverage"
-	"mirnode/internal/logs/sole"
+	"mirnode/internal/serving/logs/coverage"
+	"mirnode/internal/serving/logs/sole"
+	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/logs/sole"
+	"mirnode/internal/serving/logs/sole"
 )
 
 // answerChallenge is GET /node/challenge, by which a copy of this node finds out that it is one.

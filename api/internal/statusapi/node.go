@@ -12,9 +12,9 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/peerapi"
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/hosted"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 	"mirnode/store"
 )

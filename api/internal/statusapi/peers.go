@@ -8,7 +8,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 )
 
 type peersAnswer struct {

@@ -12,7 +12,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/store"
 )
 

@@ -2,7 +2,7 @@ package statusapi
 
 import (
 	"mirnode/api/internal/wire"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 // Routes returns the routes that describe the node. Probes count against no budget, and each

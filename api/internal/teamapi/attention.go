@@ -6,7 +6,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/rules/organisation"
+	"mirnode/internal/serving/rules/organisation"
 )
 
 // attention is GET /issuers/{issuerId}/attention.

@@ -5,12 +5,12 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/rules/organisation"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // maxLost bounds each list in the report of a lost device.

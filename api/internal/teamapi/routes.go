@@ -12,10 +12,10 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/moderation/budget"
-	"mirnode/internal/rules/organisation"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/audit"
 )
 
 // API has the handlers for teams. It is safe for concurrent use.

@@ -9,10 +9,10 @@ import (
 
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
+	"mirnode/internal/base/strictjson"
 	"mirnode/internal/base/textfile"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/rules/verdict"
+	"mirnode/internal/serving/rules/verdict"
+	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -13,7 +13,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/internal/base/lazyregexp"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
 )

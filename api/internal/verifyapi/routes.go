@@ -2,7 +2,7 @@ package verifyapi
 
 import (
 	"mirnode/api/internal/wire"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 // Routes returns the routes for verification and for keys.

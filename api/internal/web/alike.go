@@ -8,10 +8,10 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages"
 	"mirnode/client"
 	"mirnode/internal/format/language"
-	"mirnode/internal/trust/position"
-	"mirnode/pages"
+	"mirnode/internal/reading/position"
 )
 
 var errNoFile = wire.BadRequest("name the file by its SHA-256", "this link points to a claim, which has no copies")

@@ -4,9 +4,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/report"
-	"mirnode/internal/trust/position"
-	"mirnode/words"
+	"mirnode/internal/reading/words"
 )
 
 // This file gives programs what a file's page gives people. The JavaScript library calls it.

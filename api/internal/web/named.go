@@ -8,9 +8,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages"
 	"mirnode/client"
-	"mirnode/internal/trust/position"
-	"mirnode/pages"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

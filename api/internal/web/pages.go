@@ -14,9 +14,9 @@ import (
 
 	"mirnode/api/internal/peerapi"
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages"
 	"mirnode/internal/format/language"
-	"mirnode/pages"
-	"mirnode/words"
+	"mirnode/internal/reading/words"
 )
 
 func (a *API) show(c *gin.Context, p pages.Page) error {

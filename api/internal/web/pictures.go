@@ -6,8 +6,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages"
 	"mirnode/internal/format/language"
-	"mirnode/pages"
 )
 
 // qrCode is GET /a/{id}/qr.svg.

@@ -3,7 +3,7 @@ package web
 import (
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 // Routes returns the pages that need no account, and what they load.

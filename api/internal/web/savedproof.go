@@ -7,13 +7,13 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/language"
-	"mirnode/internal/rules/savedproof"
-	"mirnode/internal/trust/position"
-	"mirnode/pages"
-	"mirnode/words"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/reading/words"
+	"mirnode/internal/serving/rules/savedproof"
 )
 
 // unnamedMirror stands for a mirror in a saved proof. People pass proofs on, and a mirror's host name is

@@ -12,11 +12,11 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages"
 	"mirnode/client"
 	"mirnode/internal/format/language"
-	"mirnode/pages"
+	"mirnode/internal/reading/words"
 	"mirnode/store"
-	"mirnode/words"
 )
 
 // maxCandidates is how many files the search for a shortened hash shows.

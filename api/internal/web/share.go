@@ -14,19 +14,19 @@ import (
 
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/base/strictjson"
 	"mirnode/internal/format/language"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/logs/coverage"
 	"mirnode/internal/media/extent"
-	"mirnode/internal/moderation/withholding"
-	"mirnode/internal/trust/keyhistory"
-	"mirnode/internal/trust/position"
-	"mirnode/pages"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/reading/words"
+	"mirnode/internal/serving/logs/coverage"
+	"mirnode/internal/serving/moderation/withholding"
+	"mirnode/internal/serving/trust/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
-	"mirnode/words"
 )
 
 // costlyRead is how many reads a preview or a saved proof counts as.

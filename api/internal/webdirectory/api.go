@@ -11,9 +11,9 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
-	"mirnode/internal/logs/partial"
-	"mirnode/internal/rules/directory"
-	"mirnode/pages"
+	"mirnode/api/pages"
+	"mirnode/internal/serving/logs/partial"
+	"mirnode/internal/serving/rules/directory"
 	"mirnode/store"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/rules/directory"
-	"mirnode/pages"
+	"mirnode/api/pages"
+	"mirnode/internal/serving/rules/directory"
 	"mirnode/protocol"
 	"mirnode/store"
 )

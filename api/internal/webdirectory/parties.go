@@ -9,9 +9,9 @@ import (
 
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
-	"mirnode/internal/rules/directory"
-	"mirnode/pages"
+	"mirnode/api/pages"
+	"mirnode/internal/serving/rules/directory"
+	"mirnode/internal/serving/services/audit"
 	"mirnode/protocol"
 )
 

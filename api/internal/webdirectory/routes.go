@@ -2,7 +2,7 @@ package webdirectory
 
 import (
 	"mirnode/api/internal/wire"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 // Routes returns the pages that have no answer for programs. The parts that answer GET /claims and

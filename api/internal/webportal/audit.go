@@ -3,7 +3,7 @@ package webportal
 import (
 	"github.com/gin-gonic/gin"
 
-	"mirnode/pages/portal"
+	"mirnode/api/pages/portal"
 	"mirnode/protocol"
 )
 

@@ -6,13 +6,13 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/rules/checklist"
-	"mirnode/internal/trust/anchors"
-	"mirnode/internal/trust/position"
-	"mirnode/pages/portal"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/serving/rules/checklist"
+	"mirnode/internal/serving/services/hosted"
+	"mirnode/internal/serving/trust/anchors"
 	"mirnode/protocol"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/internal/rules/checklist"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/rules/checklist"
 	"mirnode/protocol"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/pages/portal"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -10,12 +10,12 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/internal/rules/organisation"
+	"mirnode/internal/reading/keyend"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/issuers"
 	"mirnode/internal/signing/disown"
-	"mirnode/internal/trust/keyend"
-	"mirnode/issuers"
-	"mirnode/pages/portal"
 )
 
 // notOursTab is the page "This key is not ours", to which the alert about a new key leads.

@@ -7,12 +7,12 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages/portal"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/rules/organisation"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // portalPage is GET /portal, GET /portal/{tab} and GET /sign.

@@ -10,8 +10,8 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/media/footage"
+	"mirnode/internal/reading/words"
 	"mirnode/protocol"
-	"mirnode/words"
 )
 
 // maxPreviewedText is the longest scope or context in a preview, in bytes. It has room for 500 characters.

@@ -5,10 +5,10 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/assertions"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/issuers"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/issuers"
 	"mirnode/protocol"
 )
 

@@ -11,11 +11,11 @@ import (
 	"mirnode/api/internal/auditapi"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
-	"mirnode/audit"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

@@ -5,11 +5,11 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
+	"mirnode/api/pages/portal"
 	"mirnode/client"
-	"mirnode/internal/rules/organisation"
-	"mirnode/pages/portal"
+	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/services/accounts"
 	"mirnode/protocol"
 )
 

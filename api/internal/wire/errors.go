@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"mirnode/api/internal/limit"
-	"mirnode/audit"
 	"mirnode/discovery"
-	"mirnode/feed"
-	"mirnode/history"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/feed"
+	"mirnode/internal/serving/services/history"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"

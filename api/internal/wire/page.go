@@ -6,9 +6,9 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/pages"
 	"mirnode/internal/format/language"
-	"mirnode/pages"
-	"mirnode/words"
+	"mirnode/internal/reading/words"
 )
 
 // The headers of pages. The slices are shared and must not be changed.

@@ -13,8 +13,8 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/client"
 	"mirnode/internal/base/secret"
-	"mirnode/internal/format/strictjson"
-	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/base/strictjson"
+	"mirnode/internal/serving/moderation/withholding"
 	"mirnode/protocol"
 )
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/accounts"
-	"mirnode/assertions"
-	"mirnode/events"
-	"mirnode/feed"
-	"mirnode/history"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/events"
+	"mirnode/internal/serving/services/feed"
+	"mirnode/internal/serving/services/history"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // Six released packages have a refusal type of their own, and all newer code uses refusal.Error.

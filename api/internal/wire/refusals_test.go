@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/accounts"
 	"mirnode/api/internal/wire"
-	"mirnode/assertions"
-	"mirnode/events"
-	"mirnode/feed"
-	"mirnode/history"
-	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/assertions"
+	"mirnode/internal/serving/services/events"
+	"mirnode/internal/serving/services/feed"
+	"mirnode/internal/serving/services/history"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 

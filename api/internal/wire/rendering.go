@@ -10,7 +10,7 @@ import (
 	"github.com/klauspost/compress/gzhttp/writer/gzkp"
 
 	"mirnode/api/internal/limit"
-	"mirnode/internal/base/rendered"
+	"mirnode/api/internal/rendered"
 	"mirnode/internal/format/language"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/limit"
-	"mirnode/audit"
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
+	"mirnode/internal/serving/services/audit"
 )
 
 // Handler answers a request, or returns the error to answer with.

@@ -22,8 +22,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirnode/api/internal/limit"
-	"mirnode/internal/base/rendered"
-	"mirnode/internal/logs/coverage"
+	"mirnode/api/internal/rendered"
+	"mirnode/internal/serving/logs/coverage"
 )
 
 // Options are what a [Server] is made from. The fields that api.Options has too mean the same.

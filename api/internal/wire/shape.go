@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/nearest"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // Shape describes the members of a JSON object in a request. Each occurs once, and unknown ones are

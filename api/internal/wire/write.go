@@ -13,7 +13,7 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/internal/base/coalesce"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/translog"
 )
 

@@ -1,6 +1,6 @@
 // Checks the answers on standard input with mir.js, and prints the results for javascript_test.go.
 import { json } from "node:stream/consumers";
-import { verifyLookup, verifySaved } from "../../../pages/js/mir.js";
+import { verifyLookup, verifySaved } from "../../../api/pages/js/mir.js";
 
 const results = [];
 for (const { answer, page, documents, tokens, options } of await json(process.stdin)) {

@@ -10,8 +10,8 @@ import (
 
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/internal/base/dnswait"
+	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/bubble"
-	"mirnode/internal/testkit/testnet"
 )
 
 func TestTheClientFollowsResolvConf(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"mirnode/internal/trust/quorum"
+	"mirnode/internal/serving/trust/quorum"
 	"mirnode/protocol"
 )
 

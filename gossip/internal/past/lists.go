@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"mirnode/gossip/peers"
 	"mirnode/internal/format/loglist"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 )
 

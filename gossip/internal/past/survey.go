@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/gossip/peers"
+	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"

@@ -31,7 +31,7 @@ func read(t *testing.T, name string) string {
 func TestTheJavaScriptPackageHasTheVersion(t *testing.T) {
 	member := regexp.MustCompile(`"version": "[^"]*"`)
 	want := `"version": "` + version.Current() + `"`
-	for _, name := range []string{"package.json", "pages/js/package.json"} {
+	for _, name := range []string{"package.json", "api/pages/js/package.json"} {
 		if *update {
 			if err := os.WriteFile(root+name, []byte(member.ReplaceAllString(read(t, name), want)), 0o600); err != nil {
 				t.Fatal(err)

@@ -18,7 +18,7 @@
 // [Table.Next] streams the rows. A caller that has parsed JSON objects itself applies the same rules
 // with [Rules.Bind] and [Columns.Read].
 //
-// The portal has a reader of its own in pages/portal/js, so that unused columns never leave the
+// The portal has a reader of its own in api/pages/portal/js, so that unused columns never leave the
 // browser. Both readers must give the results in testdata/vectors.json.
 // docs/reference/event-lists.md describes the rules for users.
 package eventlist

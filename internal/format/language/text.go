@@ -129,7 +129,7 @@ func (l *Language) Refusal(english string) (string, bool) {
 	return english, false
 }
 
-// ForScripts returns the texts whose keys have one of the prefixes, as pages/js/dom.js reads them.
+// ForScripts returns the texts whose keys have one of the prefixes, as api/pages/js/dom.js reads them.
 // Values are numbered from {0}, and a form other than the default is under "KEY#FORM".
 func (l *Language) ForScripts(prefixes ...string) map[string]string {
 	known := sources()

@@ -7,7 +7,7 @@
 //
 // So it is signed, proved, withdrawn and withheld with the rest of the statement, and older nodes show
 // it as text. A link is an https address in ASCII, without a user name or a port, so that every parser
-// finds the same host in it. pages/js/sourcelink.js writes links in a browser, and both pass
+// finds the same host in it. api/pages/js/sourcelink.js writes links in a browser, and both pass
 // testdata/vectors.json.
 package sourcelink
 

@@ -4,7 +4,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 	"mirnode/protocol"
 )
 

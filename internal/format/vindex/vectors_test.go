@@ -10,8 +10,8 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
+	"mirnode/conformance/reference/index"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/testkit/reference/index"
 	"mirnode/protocol"
 )
 

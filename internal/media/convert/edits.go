@@ -7,7 +7,7 @@ import (
 )
 
 // An edit list tells a player which parts of a track to show. ffmpeg obeys it, and Firefox also plays the
-// rest. docs/spec/frames.md has the rule, and pages/js/edits.js applies it in a browser.
+// rest. docs/spec/frames.md has the rule, and api/pages/js/edits.js applies it in a browser.
 
 // mostHiddenSeconds allows for the edit lists of phones and encoders, which drop about a tenth of a second.
 const mostHiddenSeconds = 0.5

@@ -1,7 +1,7 @@
 // Package extent says how much of a file a comparison has seen.
 //
 // Codes are made from one picture, but a file can also have further pages, frames or pictures. [Of]
-// finds those from the structure of the file, without decoding it. pages/js/extent.js does the same in
+// finds those from the structure of the file, without decoding it. api/pages/js/extent.js does the same in
 // JavaScript, and this package's test gives both the same files.
 package extent
 

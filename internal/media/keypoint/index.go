@@ -3,7 +3,7 @@ package keypoint
 import (
 	"slices"
 
-	"mirnode/internal/media/hamming"
+	"mirnode/internal/base/hamming"
 )
 
 // enoughNear is how many of a picture's keypoints need a near word for it to be a candidate.

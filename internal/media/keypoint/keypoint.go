@@ -13,7 +13,7 @@
 // Keypoints show only that two pictures share a part. Cards from one template match, and a genuine
 // photograph matches the forgery that was made from it, so only step 4 may decide what a reader is told.
 //
-// docs/spec/protocol.md has the format. pages/js/keypoint takes the same steps, so change both
+// docs/spec/protocol.md has the format. api/pages/js/keypoint takes the same steps, so change both
 // together. Nothing here does I/O.
 package keypoint
 
@@ -27,7 +27,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"mirnode/internal/media/hamming"
+	"mirnode/internal/base/hamming"
 )
 
 // Attachment is the name of the attachment in which a signer publishes keypoints.

@@ -5,7 +5,7 @@
 // Each container stores them in its own kind of box, but always as the same bytes, and before or after
 // the media. So this package searches both ends of a file instead of parsing a dozen containers. It
 // leaves documents and archives alone, because a label in them may belong to a picture that they contain.
-// pages/js/labels.js does the same in a browser, and both pass testdata/vectors.json.
+// api/pages/js/labels.js does the same in a browser, and both pass testdata/vectors.json.
 package labels
 
 import (

@@ -7,7 +7,7 @@ import (
 	"mirnode/iscc"
 )
 
-// Grade says how much a match shows. pages/js/mir/grade.js has the same rule, and
+// Grade says how much a match shows. api/pages/js/mir/grade.js has the same rule, and
 // testdata/grades.json holds both to the same results.
 type Grade string
 

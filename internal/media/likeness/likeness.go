@@ -9,7 +9,7 @@
 // [GradeOf] then says whether a match is strong enough for a headline.
 //
 // docs/spec/matching.md explains the method, and docs/design/measurements.md has the figures.
-// The browser takes the same steps in pages/js/likeness.js, so change both together.
+// The browser takes the same steps in api/pages/js/likeness.js, so change both together.
 //
 // Nothing here does I/O: package scan reads files. All functions are safe for concurrent use.
 package likeness

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"mirnode/internal/base/hamming"
 	"mirnode/internal/media/attachment"
-	"mirnode/internal/media/hamming"
 )
 
 const (

@@ -3,7 +3,7 @@ package sound
 import (
 	"slices"
 
-	"mirnode/internal/media/hamming"
+	"mirnode/internal/base/hamming"
 )
 
 const (

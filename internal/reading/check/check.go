@@ -1,5 +1,5 @@
 // Package check completes a look-up at one node. `mir lookup` and package reader both call it, whether they
-// ask one node or choose among several, and pages/js/nearby.js takes the same steps in JavaScript.
+// ask one node or choose among several, and api/pages/js/nearby.js takes the same steps in JavaScript.
 //
 // The caller asks the node about the file's hash, because it may do so for many files at once. [At] then
 // searches for the file's copies (package gather), decides the answer, and verifies it (package verify). All the
@@ -14,9 +14,9 @@ import (
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/ownmirror"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/report"
 	"mirnode/internal/reading/verify"
-	"mirnode/internal/trust/position"
 )
 
 // Question is a reader's question about one file. It can be put to several nodes in turn.

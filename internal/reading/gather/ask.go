@@ -10,7 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/media/extent"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

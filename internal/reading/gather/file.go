@@ -1,5 +1,5 @@
 // Package gather leads from a reader's file to the answer about it. `mir lookup` and package reader
-// both use it, and pages/js/evidence.js takes the same steps in JavaScript.
+// both use it, and api/pages/js/evidence.js takes the same steps in JavaScript.
 //
 //  1. [Of] makes the file's content codes. This needs no node, so it is done once, however many
 //     nodes are tried.
@@ -22,7 +22,7 @@ import (
 	"mirnode/internal/media/keypoint"
 	"mirnode/internal/media/likeness"
 	"mirnode/internal/media/likeness/scan"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/iscc"
 )
 

@@ -12,7 +12,7 @@ import (
 	"mirnode/internal/media/keypoint"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/sound"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 )
 
 // Sound is compared whenever a match has a sound code, which sends nothing. It is searched for only if

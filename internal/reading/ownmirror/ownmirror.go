@@ -1,5 +1,5 @@
 // Package ownmirror lets a reader take domains' keys from their own mirror, so that a look-up contacts
-// nobody else. ownmirror.js and domains.js in pages/js/verify have the same rules.
+// nobody else. ownmirror.js and domains.js in api/pages/js/verify have the same rules.
 //
 // A mirror has asked the domains itself, ahead of time. If the reader runs it, its answers are as good as
 // the reader's own. Any node can call itself a mirror, so that only counts at an address that the reader

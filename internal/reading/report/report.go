@@ -8,12 +8,12 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/strictjson"
 	"mirnode/internal/format/language"
 	"mirnode/internal/format/sharelink"
-	"mirnode/internal/format/strictjson"
 	"mirnode/internal/reading/ownmirror"
-	"mirnode/internal/trust/position"
-	"mirnode/words"
+	"mirnode/internal/reading/position"
+	"mirnode/internal/reading/words"
 )
 
 // Report is an answer with its sentences.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"mirnode/internal/media/likeness"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

@@ -10,9 +10,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/reading/keyend"
 	"mirnode/internal/reading/ownmirror"
-	"mirnode/internal/trust/keyend"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirnode/client"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 )
 
 // hasLapsed reports whether the node says that a contradicted statement's domain has lapsed, and the domain

@@ -6,7 +6,7 @@ import (
 	"reflect"
 
 	"mirnode/client"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

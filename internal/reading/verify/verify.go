@@ -1,5 +1,5 @@
 // Package verify checks the statements of a plain look-up on the reader's own machine.
-// pages/js/verify.js takes the same steps in JavaScript.
+// api/pages/js/verify.js takes the same steps in JavaScript.
 //
 //  1. It fetches the statement's signed records from the node, and compares them with the answer
 //     (statement.go).
@@ -23,7 +23,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/position"
 	"mirnode/protocol"
 )
 

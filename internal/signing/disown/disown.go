@@ -9,8 +9,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
-	"mirnode/internal/trust/keyend"
-	"mirnode/words"
+	"mirnode/internal/reading/keyend"
+	"mirnode/internal/reading/words"
 )
 
 // margin is how long before a key's first trace the suggested date lies. An intruder can endorse

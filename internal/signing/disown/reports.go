@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/words"
+	"mirnode/internal/reading/words"
 )
 
 // Report is a notice about a key, together with the node's verdict on it.

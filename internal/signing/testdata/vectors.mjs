@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { lost, missing, neededAfter } from "../../../pages/portal/js/signing.js";
+import { lost, missing, neededAfter } from "../../../api/pages/portal/js/signing.js";
 
 const { plans, successors } = JSON.parse(readFileSync(new URL("vectors.json", import.meta.url), "utf8"));
 assert(plans.length > 0 && successors.length > 0, "vectors.json has no vectors");

@@ -42,7 +42,7 @@ func TestACachedResultDependsOnTheScripts(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log")
 	again(t, "", "-test.testlogfile", path)
 	log, err := os.ReadFile(path)
-	for _, folder := range []string{"pages/js/mir", "pages/portal/js", "test/browser/public"} {
+	for _, folder := range []string{"api/pages/js/mir", "api/pages/portal/js", "test/browser/public"} {
 		if !strings.Contains(string(log), "/"+folder+"\n") {
 			t.Errorf("the test's inputs lack %s (error: %v), want every folder with scripts", folder, err)
 		}

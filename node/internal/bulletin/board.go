@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/gossip/peers"
 	"mirnode/internal/format/loglist"
-	"mirnode/internal/logs/coverage"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/coverage"
+	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )

@@ -20,8 +20,8 @@ import (
 	"strconv"
 
 	"mirnode/client"
-	"mirnode/gossip/peers"
-	"mirnode/internal/trust/quorum"
+	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/trust/quorum"
 )
 
 // space is the space of the store's state that has the bulletin.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"mirnode/gossip"
-	"mirnode/internal/logs/coverage"
-	"mirnode/internal/view"
+	"mirnode/internal/serving/logs/coverage"
+	"mirnode/internal/serving/view"
 	"mirnode/store"
 )
 

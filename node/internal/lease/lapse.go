@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/store/kv/postgres"
 )
 

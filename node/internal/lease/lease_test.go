@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/rules/problems"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/node/internal/lease"
 	"mirnode/store/kv"

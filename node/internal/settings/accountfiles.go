@@ -8,11 +8,11 @@ import (
 	"os"
 	"path/filepath"
 
-	"mirnode/accounts"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/rootcerts"
 	"mirnode/internal/base/secret"
+	"mirnode/internal/serving/services/accounts"
 	"mirnode/store/kv"
 )
 

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"mirnode/accounts"
 	"mirnode/internal/base/secret"
+	"mirnode/internal/serving/services/accounts"
 )
 
 // Accounts has the settings for people who log in. Without a URL there are no accounts.

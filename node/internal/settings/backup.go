@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/backup"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/format/recovery"
+	"mirnode/internal/serving/services/backup"
 )
 
 // Backup has the settings of scheduled backups.

@@ -11,10 +11,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"mirnode/backup"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/deadlink"
-	"mirnode/internal/moderation/block"
+	"mirnode/internal/serving/moderation/block"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/node/internal/server"
 	"mirnode/store/kv/postgres"
 )

@@ -15,9 +15,9 @@ import (
 	"golang.org/x/net/http/httpproxy"
 
 	"mirnode/api"
-	"mirnode/audit"
 	"mirnode/discovery"
-	"mirnode/feed"
+	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/feed"
 )
 
 // Config has all settings of a node. Settings describes them; docs/reference/settings.md lists them. Default

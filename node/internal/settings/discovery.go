@@ -13,7 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/logs/sole"
+	"mirnode/internal/serving/logs/sole"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

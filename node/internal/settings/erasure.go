@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"mirnode/internal/moderation/erasure"
+	"mirnode/internal/serving/moderation/erasure"
 )
 
 // Erasure has the settings of the erasures that domains ask for.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"mirnode/backup"
+	"mirnode/internal/serving/services/backup"
 )
 
 // SetApart changes the settings of a copy for inspection, so that it shares no file or further port

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/hosted"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/serving/services/hosted"
 )
 
 // Issuers has the rules for issuers whose home is this node.

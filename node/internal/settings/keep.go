@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"mirnode/internal/logs/partial"
+	"mirnode/internal/serving/logs/partial"
 	"mirnode/protocol"
 )
 

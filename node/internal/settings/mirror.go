@@ -16,7 +16,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/atomicfile"
-	"mirnode/internal/logs/owner"
+	"mirnode/internal/serving/logs/owner"
 	"mirnode/protocol"
 )
 

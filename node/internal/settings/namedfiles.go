@@ -14,7 +14,7 @@ import (
 
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/moderation/block"
+	"mirnode/internal/serving/moderation/block"
 	"mirnode/node/internal/server"
 )
 

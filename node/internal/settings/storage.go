@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"mirnode/internal/moderation/budget"
+	"mirnode/internal/serving/moderation/budget"
 )
 
 const (

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { HEAD_BYTES, identify, isPrivate } from "../../../pages/js/document.js";
+import { HEAD_BYTES, identify, isPrivate } from "../../../api/pages/js/document.js";
 import { files, look } from "../harness.mjs";
 import { nodes } from "./nodes.mjs";
 import { askInPipe, askInTerminal, askPage, browser, lookUp, run } from "./readers.mjs";

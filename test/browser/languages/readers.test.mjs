@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { Reader } from "../../../pages/js/reader.js";
+import { Reader } from "../../../api/pages/js/reader.js";
 import { fake, ffmpeg, film, mirror, speak } from "../answers/clips.mjs";
 import { commandSays, desk, oneLine } from "../answers/readers.mjs";
 import { files, look, newBrowser, pictureFolder, see, site } from "../harness.mjs";

@@ -4,7 +4,7 @@ import dns from "node:dns";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { Reader } from "../../../pages/js/reader.js";
+import { Reader } from "../../../api/pages/js/reader.js";
 import { files, newBrowser, press, see, site } from "../harness.mjs";
 import { attempt, inGo, isSound, programs } from "../programs.mjs";
 

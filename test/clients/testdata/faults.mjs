@@ -1,7 +1,7 @@
 // Calls every method of the class Client, first at the node and then behind each fault of a proxy. It reads its
 // settings from standard input, and prints a line for each failure.
 import { readFileSync } from "node:fs";
-import { Client, generateKey, importKey, signAssertion, signClaim, signRevocation } from "../../../pages/js/mir.js";
+import { Client, generateKey, importKey, signAssertion, signClaim, signRevocation } from "../../../api/pages/js/mir.js";
 
 const { url, apiKey, issuerId, domain, pem, faults, otherID } = JSON.parse(readFileSync(0, "utf8"));
 const key = await importKey(pem);

@@ -1,8 +1,8 @@
 // Gives the records on standard input to the JavaScript library, and prints its results in the words of
 // docs/spec/keys.md.
 import { text } from "node:stream/consumers";
-import { Client, Rejection, verifyClaim, verifyLookup, verifyReceipt, verifySaved } from "../../../pages/js/mir.js";
-import { Reader } from "../../../pages/js/reader.js";
+import { Client, Rejection, verifyClaim, verifyLookup, verifyReceipt, verifySaved } from "../../../api/pages/js/mir.js";
+import { Reader } from "../../../api/pages/js/reader.js";
 
 const { node, documents, tokens, questions } = JSON.parse(await text(process.stdin));
 const tokensOf = (domain) => tokens[domain] ?? [];

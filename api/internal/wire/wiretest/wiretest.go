@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"mirnode/api/internal/wire"
-	"mirnode/internal/format/strictjson"
+	"mirnode/internal/base/strictjson"
 )
 
 // RefusedWell checks the error of a decoder: it blames the request, says what is wrong and what to

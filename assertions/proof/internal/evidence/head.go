@@ -9,7 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/trust/keyend"
+	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

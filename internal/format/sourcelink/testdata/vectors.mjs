@@ -1,7 +1,7 @@
 // Holds the browser's signer to the shared vectors. sourcelink_test.go runs it.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { attach, onDomain, split } from "../../../../pages/js/sourcelink.js";
+import { attach, onDomain, split } from "../../../../api/pages/js/sourcelink.js";
 
 const vectors = JSON.parse(readFileSync(new URL("vectors.json", import.meta.url), "utf8"));
 assert(vectors.length > 0, "there are no vectors");

@@ -1,7 +1,7 @@
 // Reads a code and pictures from standard input. Prints the code of the first picture, and how the others compare.
 import { readFileSync } from "node:fs";
-import { encode, parse } from "../../../../pages/js/detail/code.js";
-import { compare } from "../../../../pages/js/detail/compare.js";
+import { encode, parse } from "../../../../api/pages/js/detail/code.js";
+import { compare } from "../../../../api/pages/js/detail/compare.js";
 
 const { code, pictures } = JSON.parse(readFileSync(0, "utf8"));
 const [original, ...copies] = pictures.map(({ Pix, Rect }) => ({

@@ -2,7 +2,7 @@
 // the attachments in vectors.json.
 import { readFileSync } from "node:fs";
 import { json } from "node:stream/consumers";
-import { compare, encode, Outline, PER_SECOND, parseAll } from "../../../../pages/js/footage.js";
+import { compare, encode, Outline, PER_SECOND, parseAll } from "../../../../api/pages/js/footage.js";
 
 const SIDE = 256;
 const bytesOf = (text) => Buffer.from(text, "base64");

@@ -1,9 +1,9 @@
 // Reads an original, its codes from Go and some copies, and prints what the pages' scripts make of them.
 import { json } from "node:stream/consumers";
-import { parse } from "../../../../pages/js/detail/code.js";
-import { compareCopy } from "../../../../pages/js/keypoint/compare.js";
-import { askedSet, signedSet } from "../../../../pages/js/keypoint/detect.js";
-import { encodeSet, encodeWords, parseSet } from "../../../../pages/js/keypoint/set.js";
+import { parse } from "../../../../api/pages/js/detail/code.js";
+import { compareCopy } from "../../../../api/pages/js/keypoint/compare.js";
+import { askedSet, signedSet } from "../../../../api/pages/js/keypoint/detect.js";
+import { encodeSet, encodeWords, parseSet } from "../../../../api/pages/js/keypoint/set.js";
 
 const bytesOf = (text) => Buffer.from(text, "base64");
 const pictureOf = ({ Pix, Rect }) => ({ values: bytesOf(Pix), width: Rect.Max.X, height: Rect.Max.Y });

@@ -7,13 +7,13 @@ import (
 	"image"
 	"os"
 
+	"mirnode/internal/media"
 	"mirnode/internal/media/convert"
 	"mirnode/internal/media/detail"
 	"mirnode/internal/media/keypoint"
 	"mirnode/internal/media/likeness"
 	"mirnode/internal/media/picture"
 	"mirnode/iscc"
-	"mirnode/iscc/media"
 )
 
 // PDF is the media type of the documents whose first page is treated as their picture.

@@ -13,10 +13,10 @@ import (
 
 	scale "golang.org/x/image/draw"
 
+	"mirnode/internal/media"
 	"mirnode/internal/media/detail"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/iscc"
-	"mirnode/iscc/media"
 )
 
 // turnedRight is an EXIF segment with the orientation 6.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/media"
 	"mirnode/internal/media/sound"
-	"mirnode/iscc/media"
 )
 
 // ErrPlainSound means that a sound recording has nothing by which it could be recognised.

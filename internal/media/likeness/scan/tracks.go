@@ -5,9 +5,9 @@ import (
 	"context"
 	"strings"
 
+	"mirnode/internal/media"
 	"mirnode/internal/media/convert"
 	"mirnode/internal/media/extent"
-	"mirnode/iscc/media"
 )
 
 // These have the other media type of a container that turns out to have only sound, or to have pictures.

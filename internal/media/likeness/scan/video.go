@@ -6,12 +6,12 @@ import (
 	"image"
 	"slices"
 
+	"mirnode/internal/media"
 	"mirnode/internal/media/convert"
 	"mirnode/internal/media/detail"
 	"mirnode/internal/media/footage"
 	"mirnode/internal/media/likeness"
 	"mirnode/iscc"
-	"mirnode/iscc/media"
 )
 
 var (

@@ -1,8 +1,8 @@
 // Reads pictures and videos as grey values, and prints the signer's and the reader's codes for each.
 import { json } from "node:stream/consumers";
-import { bitsOf, normalised } from "../../../../pages/js/iscc.js";
-import * as likeness from "../../../../pages/js/likeness.js";
-import { documentCrops, withDocumentViews } from "../../../../pages/js/margin.js";
+import { bitsOf, normalised } from "../../../../api/pages/js/iscc.js";
+import * as likeness from "../../../../api/pages/js/likeness.js";
+import { documentCrops, withDocumentViews } from "../../../../api/pages/js/margin.js";
 
 const lists = [];
 const timelines = [];

@@ -1,6 +1,6 @@
 // Reads a code and recordings from standard input. Prints the codes of the first, and how the others compare.
 import { json } from "node:stream/consumers";
-import { askedMarks, compare, encode, inVideo, listen, parse } from "../../../../pages/js/sound.js";
+import { askedMarks, compare, encode, inVideo, listen, parse } from "../../../../api/pages/js/sound.js";
 
 function hear(base64) {
   const { buffer } = Uint8Array.from(Buffer.from(base64 ?? "", "base64"));

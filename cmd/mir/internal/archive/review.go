@@ -1,0 +1,155 @@
+package archive
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"mirnode/cmd/mir/internal/cli"
+)
+
+// mostCredits bounds the credits in each list of a review for people. JSON has all of them.
+const mostCredits = 50
+
+// review sums up a dry run, so that a person need not read a line for each file.
+type review struct {
+	// These count the files that would be signed, by credit ("" for none) and by media type.
+	Credits map[string]int `json:"credits"`
+	Kinds   map[string]int `json:"kinds"`
+	// Unselected counts by credit the files that their credits rule out.
+	Unselected map[string]int `json:"notSelected"`
+	Unmatched  []string       `json:"unmatched,omitempty"` // the options that have matched nothing
+
+	examples map[string]string // a file of each kind
+}
+
+func newReview() *review {
+	return &review{
+		Credits: map[string]int{}, Kinds: map[string]int{}, Unselected: map[string]int{}, examples: map[string]string{},
+	}
+}
+
+func (v *review) add(o *outcome) {
+	counts := v.Unselected
+	switch {
+	case o.Outcome == signed:
+		counts = v.Credits
+		v.Kinds[o.mediaType]++
+		v.examples[o.mediaType] = cmp.Or(v.examples[o.mediaType], o.File)
+	case o.Outcome != unselected || o.Hash == "":
+		return
+	}
+	if len(o.Credits) == 0 {
+		counts[""]++
+	}
+	for _, credit := range o.Credits {
+		counts[strings.ToValidUTF8(credit, "\uFFFD")]++
+	}
+}
+
+func (v *review) String() string {
+	var text strings.Builder
+	list := func(heading string, counts map[string]int, most int, describe func(string) string) {
+		if len(counts) == 0 {
+			return
+		}
+		names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+			return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b))
+		})
+		fmt.Fprintf(&text, "\n%s\n", heading)
+		for _, name := range names[:min(len(names), most)] {
+			fmt.Fprintf(&text, "%8d  %s\n", counts[name], cli.Printable(describe(name)))
+		}
+		if len(names) > most {
+			fmt.Fprintf(&text, "%8s  and %d more, which --dry-run --json lists\n", "", len(names)-most)
+		}
+	}
+	credit := func(name string) string { return cmp.Or(name, "(no credit)") }
+	list("Files that are not selected, by credit:", v.Unselected, mostCredits, credit)
+	list("Files to sign, by credit:", v.Credits, mostCredits, credit)
+	list("Files to sign, by kind:", v.Kinds, len(v.Kinds), func(kind string) string {
+		return cmp.Or(kind, "unknown") + ", such as " + v.examples[kind]
+	})
+	if text.Len() > 0 {
+		text.WriteString("\n")
+	}
+	return text.String()
+}
+
+// firstSources returns the cache's entries for those folders and websites that no run has signed
+// yet.
+func (r *run) firstSources(args []string) map[string]entry {
+	first := map[string]entry{}
+	for _, arg := range args {
+		if info, err := os.Stat(arg); err == nil && !info.IsDir() {
+			continue
+		}
+		if path, err := filepath.Abs(arg); err == nil && !IsAddress(arg) {
+			arg = path
+		}
+		if key := fmt.Sprint("source ", r.Issuer, " ", r.Type, " ", arg); r.cache.get(key).Fetched == "" {
+			first[key] = entry{Fetched: today()}
+		}
+	}
+	return first
+}
+
+// ask does a dry run, shows its summary, and asks whether to go on. The cache keeps the codes that
+// the dry run computes. The error ends the command.
+func (r *run) ask(args []string) error {
+	options := r.Options
+	options.DryRun = true
+	trial := newRun(r.cmd, options, r.cache)
+	trial.report = newReport(r.cmd, true)
+	trial.report.quiet = true
+	defer trial.report.stop()
+	trial.report.note("This is the first run here, so you will see a summary before anything is signed.")
+	sources, err := trial.sourcesOf(args)
+	if err == nil {
+		err = trial.signAll(sources)
+	}
+	r.approved = trial.listed
+	if err != nil || len(r.approved) == 0 {
+		return err
+	}
+	trial.report.stop()
+	fmt.Fprintf(r.cmd.ErrOrStderr(), "%sSummary (%s).\n", trial.report.review, trial.report.summary(true))
+	trial.warnOfUnmatched()
+	agreed, err := cli.Confirm(r.cmd, trial.question())
+	if err != nil || agreed {
+		return err
+	}
+	return cli.Rejected(cli.WithHint("nothing was signed",
+		"Choose your own work with --credit, --include and --exclude. --dry-run lists every file."))
+}
+
+// question asks whether to publish what a dry run has listed, which includes additions to earlier statements.
+func (r *run) question() string {
+	fresh := r.report.count(signed)
+	earlier := cli.Plural(len(r.listed)-fresh, "file") + " that you have signed before"
+	additions := "codes"
+	if r.report.count(dated) > 0 {
+		additions = "dates or codes"
+	}
+	if fresh == 0 {
+		return fmt.Sprintf("What you add is public and permanent. Add %s to %s?", additions, earlier)
+	}
+	question := "Statements are public and permanent, and so are file names unless you add --no-filename. Sign " +
+		cli.Plural(fresh, "file")
+	if len(r.listed) > fresh {
+		question += fmt.Sprintf(", and add %s to %s", additions, earlier)
+	}
+	return question + "?"
+}
+
+// warnOfUnmatched warns of the options that have matched nothing, which are often mistyped.
+func (r *run) warnOfUnmatched() {
+	r.report.review.Unmatched = r.unmatched()
+	for _, option := range r.report.review.Unmatched {
+		r.report.note("warning: %s matches nothing.", option)
+	}
+}

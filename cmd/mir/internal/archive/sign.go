@@ -1,0 +1,207 @@
+package archive
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/media"
+	"mirnode/protocol"
+)
+
+// sign sends what the unsettled files of a prepared batch need. It asks about them again, with their
+// codes this time, and also because an earlier batch may have signed a copy.
+func (r *run) sign(files []*file) error {
+	if err := r.check(unsettled(files), true); err != nil {
+		return err
+	}
+	var assertions []*write
+	var refused []refusedFile
+	for _, f := range unsettled(files) {
+		if f.uncoded != nil {
+			r.report.note("warning: %s has no content code, so it is not compared with other files, and only "+
+				"exact copies of it are found: %v.", f.name, f.uncoded)
+		}
+		for _, family := range r.openFamilies(f) {
+			if caution := f.cached.Facts.Made[family].Caution; caution != "" {
+				r.report.note("warning: %s %s.", f.name, caution)
+			}
+		}
+		if r.Type == protocol.NotIssuedBy {
+			for _, warning := range claimWarnings(r.cmd, f.name, f.status.Claimed) {
+				r.report.note("%s", warning)
+			}
+		}
+		switch hash, change := f.cached.Facts.Hash, r.changeOf(f); {
+		case change == signedBefore:
+			r.settle(f, signedBefore, "")
+		case r.approved != nil && !r.approved[hash]:
+			r.settle(f, leftOut, "was not in the summary that you agreed to")
+		case r.DryRun && change == signed && r.listed[hash]:
+			r.settle(f, repeated, "is the same as another file")
+		case r.DryRun:
+			r.listed[hash] = true
+			r.settle(f, change, "")
+		case change == dated:
+			assertions = append(assertions, r.dateWrite(f))
+		case change == signed:
+			assertions = append(assertions, r.assertionWrite(f, &refused))
+		}
+	}
+	err := cmp.Or(r.home.send(assertions, r.noteAssertions), r.journal.flushReceipts())
+	r.settleRefused(refused)
+	if err != nil {
+		return err
+	}
+	return r.sendCodes(files)
+}
+
+// changeOf returns what the run would publish about a file, or signedBefore if that is nothing.
+func (r *run) changeOf(f *file) kind {
+	switch {
+	case r.AddDates && r.lacksDate(f):
+		return dated
+	case f.status.Assertion == "":
+		return signed
+	case len(r.missingRecords(f)) > 0:
+		return completed
+	}
+	return signedBefore
+}
+
+// refusedFile is a file whose assertion the home has refused.
+type refusedFile struct {
+	file *file
+	err  error
+}
+
+// settleRefused asks about refused files again, because another run may have signed them meanwhile.
+func (r *run) settleRefused(refused []refusedFile) {
+	if len(refused) == 0 {
+		return
+	}
+	questions := make([]question, len(refused))
+	for i, refusal := range refused {
+		questions[i].Hash = refusal.file.cached.Facts.Hash
+	}
+	statuses, err := r.home.check(r.Type, questions)
+	for i, refusal := range refused {
+		if err != nil || statuses[i].Assertion == "" {
+			r.fail(refusal.file, refusal.err)
+			continue
+		}
+		refusal.file.status = statuses[i]
+		r.settle(refusal.file, signedBefore, "")
+	}
+}
+
+// check asks the home about files, and settles those that need no write or must not get one.
+func (r *run) check(files []*file, withCodes bool) error {
+	questions := make([]question, len(files))
+	for i, f := range files {
+		questions[i].Hash = f.cached.Facts.Hash
+		saysWhose := r.Type == protocol.IssuedBy || r.Type == protocol.NotIssuedBy
+		compared := withCodes && r.Consent.Copies && saysWhose && f.status.Assertion == ""
+		if compared {
+			questions[i].Codes = f.cached.Facts.Asked
+		}
+	}
+	statuses, err := r.home.check(r.Type, questions)
+	if err != nil {
+		return err
+	}
+	for i, f := range files {
+		f.status = statuses[i]
+		f.status.Claims = slices.DeleteFunc(f.status.Claims, func(claim client.RelatedAssertion) bool {
+			accepted := slices.Contains(r.AlsoClaimedBy, claim.Domain)
+			if claim.Newcomer && !accepted {
+				f.warning = "or a file like it is also claimed by " + claim.Domain + ", a new domain that readers see after yours"
+			}
+			return accepted || claim.Newcomer
+		})
+	}
+	resembling := slices.DeleteFunc(slices.Clone(files), func(f *file) bool {
+		return len(f.status.Denied)+len(f.status.Claims) == 0
+	})
+	r.onAllCores(r.cmd.Context(), resembling, r.compareRelated)
+	for _, f := range unsettled(files) {
+		if reason := r.objection(&f.status); reason != "" {
+			r.settle(f, heldBack, reason)
+		} else if f.status.Assertion != "" && len(r.openFamilies(f)) == 0 && (!r.AddDates || !r.lacksDate(f)) {
+			r.settle(f, signedBefore, "")
+		}
+	}
+	return nil
+}
+
+// objection says why a file is held back, or returns "".
+func (r *run) objection(s *client.FileStatus) string {
+	subject := func(related *client.RelatedAssertion) string {
+		if related.Similar != "" {
+			return "looks like a file that"
+		}
+		return "is a file that"
+	}
+	switch {
+	case s.Opposite != nil && r.Type == protocol.IssuedBy:
+		return fmt.Sprintf("%s you have denied (%s)", subject(s.Opposite), s.Opposite.ID)
+	case s.Opposite != nil:
+		return fmt.Sprintf("is a file that you have claimed (%s)", s.Opposite.ID)
+	case s.Revoked != "" && !r.AlsoRevoked:
+		return "had an assertion that you revoked; --also-revoked signs it again"
+	case len(s.Claims) > 0:
+		return fmt.Sprintf("%s %s has claimed; --also-claimed-by %[2]s signs it anyway", subject(&s.Claims[0]),
+			s.Claims[0].Domain)
+	}
+	return ""
+}
+
+// assertionWrite returns the write of a file's new assertion. If the home calls the assertion invalid,
+// the file is added to refused.
+func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
+	w := &write{file: f}
+	w.sign = func() (request writeRequest, err error) {
+		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.picture.article, f.cached.Facts)
+		return request, err
+	}
+	w.done = func(result *client.WriteResult, err error) {
+		if result != nil && result.Status == http.StatusBadRequest {
+			*refused = append(*refused, refusedFile{f, err})
+			return
+		}
+		if err != nil {
+			r.fail(f, err)
+			return
+		}
+		codedVideo := media.IsVideo(f.cached.Facts.Type) && f.cached.Facts.Asked != nil
+		if r.Type == protocol.NotIssuedBy && codedVideo && len(f.status.Claimed) == 0 {
+			r.genuineSuggested.Do(func() { SuggestGenuine(r.cmd, f.name) })
+		}
+		f.status = client.FileStatus{Assertion: w.id, Published: []string{}}
+		f.created = true
+		r.journal.addReceipt(result.Proven)
+		r.settle(f, signed, "")
+	}
+	return w
+}
+
+// noteAssertions adds assertions to the run's list before they are sent.
+func (r *run) noteAssertions(writes []*write) error {
+	begins := r.journal.name == ""
+	if err := r.journal.add(writes); err != nil {
+		return cli.Rejected(fmt.Errorf("the run's list cannot be written, so nothing more is signed: %w", err))
+	}
+	if begins {
+		r.report.note("This run is called %s.", r.journal.name)
+	}
+	isNew := func(w *write) bool { return w.file.status.Assertion == "" }
+	if !r.WithoutNames && !cli.WantsJSON(r.cmd) && slices.ContainsFunc(writes, isNew) {
+		r.namesMentioned.Do(func() {
+			r.report.note("This run publishes the name of each file that it signs, but not its folder.")
+		})
+	}
+	return nil
+}

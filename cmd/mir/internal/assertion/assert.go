@@ -1,0 +1,281 @@
+package assertion
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/format/sourcelink"
+	"mirnode/internal/reading/words"
+	"mirnode/protocol"
+)
+
+// maxRetryFor bounds the wait for a busy node: the assertion's timestamp must be recent when the
+// node receives it.
+const maxRetryFor = protocol.AssertionSkew - time.Minute
+
+// flagAsIs confirms that the given file itself is meant.
+const flagAsIs = "as-is"
+
+// NewAssertCommand returns `mir assert`.
+func NewAssertCommand() *cobra.Command {
+	var (
+		a    assertFlags
+		many importFlags
+	)
+	cmd := &cobra.Command{
+		Use:   "assert (FILE | FOLDER | URL)... --type TYPE",
+		Short: "Sign a statement about a file, for example that it is or is not yours",
+		Long: "Hashes each file, signs an assertion, and sends the hash and the signature to the issuer's home\n" +
+			"node. The file stays on this machine. The answer is saved as a receipt in .mir/receipts, with\n" +
+			"everything needed to verify it offline. You can share the printed link with anybody.\n\n" +
+			"The context, the scope, and the file's type and size are signed. The file's name, the display name\n" +
+			"and the tags are public metadata, which you can edit later (mir assertion edit). A note is only for\n" +
+			"your team.\n\n" +
+			"For a folder, or the URL of your website's sitemap or feed, it signs every file that is not signed\n" +
+			"yet, and ends with a summary. It holds back files that you have denied or that another domain has\n" +
+			"claimed, and those that look like them. You can repeat such a run at any time. --dry-run lists what\n" +
+			"it would sign, and `mir assertion revoke --run` undoes it. At a terminal, the first run shows a\n" +
+			"summary and asks before it signs.\n\n",
+		Example: "  mir assert photo.jpg --type ISSUED_BY\n" +
+			"  mir assert fake.mp4 --type NOT_ISSUED_BY --context \"Impersonates our CFO\"\n" +
+			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run\n" +
+			"  mir assert photos --type ISSUED_BY --credit \"Example News\" --exclude agencies\n" +
+			"  mir assert https://news.example/sitemap.xml --type ISSUED_BY --dry-run",
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 && a.hash == "" {
+				return cli.WithHint("which file? Name one or more, or give --hash",
+					"usage: mir assert FILE... --type TYPE")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if many.wanted(args) {
+				return runImport(cmd, &a, many.Options, args)
+			}
+			return runAssert(cmd, &a, args)
+		},
+	}
+	// Only the help needs the types' meanings, and reading them would slow down every command's start.
+	introduction := cmd.Long
+	cmd.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		cmd.Long = introduction + assertionTypesHelp()
+		cmd.Parent().HelpFunc()(cmd, args)
+	})
+	a.addFlags(cmd)
+	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion: "+strings.Join(typeNames(), ", "))
+	cmd.Flags().StringVar(&a.hash, "hash", "", "the SHA-256 of a file that is not here, instead of FILE")
+	cmd.Flags().BoolVar(&a.asIs, flagAsIs, false, "accept an empty file, or a placeholder for another file")
+	cmd.Flags().Bool(flagNoCode, false,
+		"do not publish a content code; re-encoded copies of pictures and videos will not be found")
+	cmd.Flags().StringVar(&a.link, "link", "",
+		"the address of the original or of your correction, on your verified domain; signed")
+	cmd.Flags().BoolVar(&a.detail, flagDetail, false, detailCodeHelp)
+	cmd.MarkFlagsMutuallyExclusive(flagDetail, flagNoCode)
+	many.addTo(cmd)
+	cli.RequireFlags(cmd, "type")
+	return cmd
+}
+
+// assertFlags are the flags of the commands that make assertions.
+type assertFlags struct {
+	assertionContent
+	kind, hash string
+	link       string
+	detail     bool
+	asIs       bool
+	dryRun     bool
+}
+
+// assertionContent has the content of an assertion, except its type.
+type assertionContent struct {
+	context, scope, disputes     string
+	displayName, note, mime      string
+	tags                         []string
+	unsignedContext, withoutName bool
+}
+
+func (a *assertFlags) addFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&a.context, "context", "", "what people should know, up to 500 characters; signed")
+	f.BoolVar(&a.unsignedContext, "unsigned-context", false,
+		"leave the context unsigned, so that mir assertion edit can change it later")
+	f.StringVar(&a.scope, "scope", "", scopeHelp())
+	f.StringVar(&a.disputes, "disputes", "", "ID of the assertion that is disputed; signed")
+	f.StringVar(&a.displayName, "display-name", "", "a short title (default: the file's name)")
+	f.StringArrayVar(&a.tags, "tag", nil, "a tag of up to 50 characters; may be given up to 10 times")
+	f.StringVar(&a.note, "note", "", "a note for your team; it is not shown to others, and stays on the home node")
+	f.StringVar(&a.mime, "mime-type", "",
+		"the file's type, as in image/jpeg (default: detected from its content and extension); signed")
+	f.BoolVar(&a.withoutName, "no-filename", false, "do not publish the file's name")
+	a.addSendingFlags(cmd)
+}
+
+// addSendingFlags adds the flags of the issuer, and of how to send signed statements.
+func (a *assertFlags) addSendingFlags(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&a.dryRun, "dry-run", false,
+		"send nothing: print what would be signed, and for named files the curl command that would send it")
+	issuer.AddIssuerFlags(cmd)
+	issuer.AddSigningFlags(cmd)
+}
+
+// check validates the flags before any file is read.
+func (a *assertFlags) check(cmd *cobra.Command) error {
+	cleanTexts(a.tags, &a.context, &a.scope, &a.displayName, &a.note, &a.mime, &a.link)
+	if retryFor := cli.RetryFor(cmd); retryFor < 0 || retryFor > maxRetryFor {
+		return fmt.Errorf("--retry-for %v: the maximum is %v, because the signed time must be recent", retryFor,
+			maxRetryFor)
+	}
+	if a.unsignedContext && a.context == "" {
+		return errors.New("--unsigned-context needs --context")
+	}
+	if a.unsignedContext && a.link != "" {
+		return errors.New("--link is part of the signed context, so it cannot be used with --unsigned-context")
+	}
+	linked, err := sourcelink.Attach(a.context, a.link)
+	if err != nil {
+		return fmt.Errorf("--link: %w", err)
+	}
+	a.context = linked
+	if a.disputes != "" {
+		id, err := assertionArgument(a.disputes)
+		if err != nil {
+			return fmt.Errorf("--disputes: %w", err)
+		}
+		a.disputes = id
+	}
+	return checkLengths(a.tags, flagText{"context", a.context, protocol.MaxContext},
+		flagText{"scope", a.scope, protocol.MaxContext},
+		flagText{"display-name", a.displayName, protocol.MaxDisplayName})
+}
+
+// cleanTexts prepares pasted texts for signing, in place. Editors for Arabic and Hebrew add invisible
+// direction marks, which the protocol refuses and a person cannot find, so they are removed.
+func cleanTexts(tags []string, texts ...*string) {
+	for i := range tags {
+		texts = append(texts, &tags[i])
+	}
+	isMark := func(r rune) bool { return unicode.Is(unicode.Bidi_Control, r) }
+	for _, text := range texts {
+		*text = strings.Join(strings.FieldsFunc(cli.FlagText(*text), isMark), "")
+	}
+}
+
+// flagText is the text of a flag, which may have up to most characters.
+type flagText struct {
+	flag, text string
+	most       int
+}
+
+// checkLengths refuses texts that are too long. The protocol refuses them too, with all the rules
+// for a text instead of the one that is broken.
+func checkLengths(tags []string, texts ...flagText) error {
+	for _, tag := range tags {
+		texts = append(texts, flagText{"tag", tag, protocol.MaxTag})
+	}
+	for _, t := range texts {
+		if n := utf8.RuneCountInString(t.text); n > t.most {
+			return cli.WithHint(fmt.Sprintf("--%s is too long: it has %d characters", t.flag, n),
+				fmt.Sprintf("Shorten it to %d.", t.most))
+		}
+	}
+	return nil
+}
+
+// assertionArgument parses the ID of an assertion, in upper or lower case.
+func assertionArgument(text string) (string, error) {
+	hash, err := protocol.ParseAssertionID(strings.TrimSpace(text))
+	if err != nil {
+		return "", cli.WithHint(fmt.Sprintf("%q is not an assertion ID", text),
+			"An assertion ID is assertion_ followed by 64 hex digits, as `mir assert` and `mir lookup` print it.")
+	}
+	return protocol.AssertionID(hash), nil
+}
+
+// typeNames returns the types of assertions, in the protocol's order.
+func typeNames() []string { return cli.Words(protocol.AssertionTypes()) }
+
+// typeFlag parses a type of assertion, in upper or lower case.
+func typeFlag(value string) (protocol.AssertionType, error) {
+	name := strings.ToUpper(strings.ReplaceAll(strings.TrimSpace(value), "-", "_"))
+	if slices.Contains(typeNames(), name) {
+		return protocol.AssertionType(name), nil
+	}
+	return "", cli.WithHint(fmt.Sprintf("--type %q is not a type of assertion", value),
+		cli.Suggest(name, typeNames(), "The types are "+strings.Join(typeNames(), ", ")+"."))
+}
+
+// assertionTypesHelp lists the types for a help text.
+func assertionTypesHelp() string {
+	b := new(strings.Builder)
+	b.WriteString("The types, and what the issuer says with each:\n")
+	for _, t := range protocol.AssertionTypes() {
+		fmt.Fprintf(b, "  %-15s %s\n", t, words.Meaning(t))
+	}
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+// printFileError prints why there is no assertion about one of several files.
+func printFileError(cmd *cobra.Command, file string, err error) {
+	if cli.WantsJSON(cmd) {
+		fault := *cli.FaultOf(err)
+		fault.File = strings.ToValidUTF8(file, "\uFFFD")
+		cli.PrintError(cmd, &fault)
+		return
+	}
+	cli.PrintError(cmd, fmt.Errorf("%s: %w", file, err))
+}
+
+func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {
+	kind, err := typeFlag(a.kind)
+	if err != nil {
+		return err
+	}
+	signer, err := newAssertionSigner(cmd, a)
+	if err != nil {
+		return err
+	}
+	artifacts, err := signer.artifacts(files)
+	if err != nil {
+		return err
+	}
+	if kind == protocol.IssuedBy && len(artifacts) > 1 && !cli.WantsJSON(cmd) {
+		cli.Note(cmd, "Named files are signed even if you have denied them or another domain has claimed them. "+
+			"Add --skip-signed to hold back such files and their copies, as in a folder.")
+	}
+	defer signer.noteReceipts()
+	var worst error
+	for i, artifact := range artifacts {
+		err := signer.assert(kind, artifact)
+		if err == nil {
+			continue
+		}
+		if len(artifacts) == 1 {
+			return err
+		}
+		var end *cli.Exit
+		if !errors.As(err, &end) {
+			end = cli.Misuse(err)
+		}
+		printFileError(cmd, artifact.path, err)
+		if end.Code == cli.ExitUnreachable {
+			if left := len(artifacts) - i - 1; left > 0 {
+				cli.Note(cmd,
+					"Stopped before making an assertion about %s. It is safe to run the command again with all the "+
+						"files.",
+					cli.Plural(left, "further file"))
+			}
+			return cli.Unreachable(nil)
+		}
+		worst = &cli.Exit{Code: end.Code}
+	}
+	return worst
+}

@@ -1,0 +1,105 @@
+package assertion
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/protocol"
+)
+
+// This file builds and signs the body of a request that makes an assertion.
+
+// signedPart is a signed statement in a request.
+type signedPart struct {
+	Payload        json.RawMessage `json:"payload"`
+	Signature      string          `json:"signature"`
+	KeyFingerprint string          `json:"keyFingerprint"`
+}
+
+// metadataPart is the unsigned metadata of a request. Empty members are absent.
+type metadataPart struct {
+	client.Metadata
+	Note string `json:"note,omitzero"`
+}
+
+// check validates the metadata, with errors that name the flags.
+func (m *metadataPart) check() error {
+	public := protocol.AssertionMetadata{DisplayName: m.DisplayName, OriginalFilename: m.OriginalFilename,
+		ArtifactMimeType: m.ArtifactMimeType,
+		ArtifactByteSize: m.ArtifactByteSize, Context: m.Context, Tags: m.Tags}
+	if err := public.Check(); err != nil {
+		return cli.WithoutCode(err)
+	}
+	return nil
+}
+
+// assertionRequest is the body of POST /assertions.
+type assertionRequest struct {
+	*signedPart
+	metadataPart
+}
+
+// sign signs a payload in its canonical form.
+func (signer *assertionSigner) sign(payload []byte) (*signedPart, error) {
+	signature, err := signer.key.Sign(payload)
+	return &signedPart{payload, signature, signer.fingerprint}, err
+}
+
+func timestampNow() string { return time.Now().UTC().Format(cli.AnswerTime) }
+
+// draft returns the payload of an assertion about an artifact.
+func (signer *assertionSigner) draft(kind protocol.AssertionType, a *artifact) (*protocol.AssertionPayload, error) {
+	p := &protocol.AssertionPayload{
+		Type: kind, IssuerID: signer.id.IssuerID, Timestamp: timestampNow(), Scope: signer.flags.scope,
+		Disputes: signer.flags.disputes, MimeType: signer.flags.mime,
+	}
+	if _, err := hex.Decode(p.Artifact[:], []byte(a.hash)); err != nil {
+		return nil, err
+	}
+	if !signer.flags.unsignedContext {
+		p.Context = signer.flags.context
+	}
+	if !a.remote {
+		p.ByteSize = &a.size
+		if p.MimeType == "" {
+			p.MimeType = a.mime
+		}
+	}
+	return p, nil
+}
+
+// metadata returns the metadata of an assertion about an artifact.
+func (signer *assertionSigner) metadata(a *artifact) metadataPart {
+	m := metadataPart{Note: signer.flags.note}
+	m.DisplayName, m.Tags = signer.flags.displayName, signer.flags.tags
+	if signer.flags.unsignedContext {
+		m.Context = signer.flags.context
+	}
+	if !signer.flags.withoutName {
+		m.OriginalFilename = a.name(protocol.MaxFilename)
+		if m.DisplayName == "" {
+			m.DisplayName = a.name(protocol.MaxDisplayName)
+		}
+	}
+	return m
+}
+
+// request signs a payload and adds its metadata. Invalid values are misuse, since nothing was sent
+// yet.
+func (signer *assertionSigner) request(
+	p *protocol.AssertionPayload, m metadataPart,
+) (*assertionRequest, *protocol.AssertionPayload, error) {
+	payload := p.Encode()
+	checked, err := protocol.ParsePayload(payload)
+	if err != nil {
+		return nil, nil, cli.WithoutCode(err)
+	}
+	if err := m.check(); err != nil {
+		return nil, nil, err
+	}
+	signed, err := signer.sign(payload)
+	return &assertionRequest{signed, m}, checked, err
+}

@@ -1,0 +1,146 @@
+package claim
+
+import (
+	"bufio"
+	"errors"
+	"math"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/lazyregexp"
+)
+
+const (
+	flagUser       = "user"
+	flagUserAsIs   = "user-as-is"
+	flagSecretFile = "secret-file"
+	flagSecretAsIs = "secret-as-is"
+)
+
+// NewSubjectCommand returns `mir subject`.
+func NewSubjectCommand() *cobra.Command {
+	var domain string
+	cmd := &cobra.Command{
+		Use:   "subject --domain DOMAIN --user ID [--secret-file FILE]",
+		Short: "Derive a subject from a user's ID",
+		Long: "Prints the subject that stands for a user in a domain's claims: the hex SHA-256 of \"domain:ID\", or\n" +
+			"with a secret its HMAC-SHA256, which cannot be guessed. Use the HMAC for any ID that is not long and\n" +
+			"random; email addresses and phone numbers are refused without it. Keep the secret: with another one,\n" +
+			"the same user gets another subject.\n\n" +
+			"With --user - it reads a list from standard input, one ID per line, and prints one subject per line in\n" +
+			"the same order. It stops at the first line without a valid ID, and the error names it. Rows of a\n" +
+			"table, the name of a column, and what spreadsheets write into broken cells are not valid IDs.\n" +
+			"White space around an ID is ignored, with a warning. With --user-as-is, every byte of the ID is used.",
+		Example: `  mir subject --domain shop.example.com --user 5f0c2b1e-7d7f-4a53-9f1c-0d6c5ce2f9aa
+  openssl rand -hex 32 > .mir/subject.secret
+  mir subject --domain shop.example.com --secret-file .mir/subject.secret --user - < users.txt > subjects.txt`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return runSubject(cmd, domain) },
+	}
+	cmd.Flags().StringVar(&domain, "domain", "", "domain that the user belongs to")
+	addUserFlags(cmd, "your own ID of the user, or - to read a list of them from standard input, one per line")
+	cli.RequireFlags(cmd, "domain", flagUser)
+	return cmd
+}
+
+// addUserFlags adds the flags that deriveSubject reads.
+func addUserFlags(cmd *cobra.Command, usage string) {
+	cmd.Flags().String(flagUser, "", usage)
+	cmd.Flags().Bool(flagUserAsIs, false, "use every byte of the ID, including white space around it, without "+
+		"checking it;\n"+
+		"use this if earlier subjects were derived that way")
+	addSecretFlags(cmd)
+}
+
+func runSubject(cmd *cobra.Command, domain string) error {
+	host, err := cli.DomainFlag("domain", domain)
+	if err != nil {
+		return err
+	}
+	derived, err := newSubjects(cmd)
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriter(cmd.OutOrStdout())
+	show := func(text string) error {
+		subject, err := derived.of(host, text)
+		if err != nil {
+			return err
+		}
+		if cli.WantsJSON(cmd) {
+			return cli.WriteJSON(out, map[string]string{"subject": subject})
+		}
+		return cli.WriteData(out, []byte(subject+"\n"))
+	}
+	if user := cli.Flag(cmd, flagUser); user == cli.StdinName {
+		err = eachUser(cli.StandardInput(cmd), derived.asIs, show, out.Flush)
+	} else {
+		err = show(user)
+	}
+	return errors.Join(err, out.Flush())
+}
+
+// deriveSubject derives the subject of the user in --user or on standard input.
+func deriveSubject(cmd *cobra.Command, domain string) (string, error) {
+	host, err := cli.DomainFlag("domain", domain)
+	if err != nil {
+		return "", err
+	}
+	derived, err := newSubjects(cmd)
+	if err != nil {
+		return "", err
+	}
+	user := cli.Flag(cmd, flagUser)
+	if user == cli.StdinName {
+		if user, err = singleUser(cli.StandardInput(cmd), derived.asIs); err != nil {
+			return "", err
+		}
+	}
+	return derived.of(host, user)
+}
+
+var (
+	mailPattern  = lazyregexp.New(`^[^@\s]+@[^@\s]+\.[^@\s.]+$`)
+	phonePattern = lazyregexp.New(`^((\+|00|\()[0-9 ()./-]{6,24}|[0-9]{2,5}[ ()./-][0-9 ()./-]{4,20}|` +
+		`[0-9]{10,15})$`)
+)
+
+// identifying names the kind of personal data that an ID looks like, "" if none.
+func identifying(user string) string {
+	user = strings.TrimSpace(user)
+	switch {
+	case mailPattern.MatchString(user):
+		return "an email address"
+	case phonePattern.MatchString(user):
+		return "a phone number"
+	}
+	return ""
+}
+
+// minEntropyBits is the protocol's minimum for hashing an ID without a secret (section 3).
+const minEntropyBits = 128
+
+// guessable reports whether an ID has less than minEntropyBits even if each character was random.
+func guessable(user string) bool {
+	count, alphabet := 0.0, 10.0
+	for _, r := range strings.ToLower(user) {
+		switch {
+		case r >= '0' && r <= '9':
+		case r >= 'a' && r <= 'f':
+			alphabet = max(alphabet, 16)
+		case r >= 'g' && r <= 'z':
+			alphabet = max(alphabet, 36)
+		case r == '-' || r == '_':
+			continue // mostly separators
+		default:
+			alphabet = 95
+		}
+		count++
+	}
+	if alphabet == 36 && user != strings.ToLower(user) {
+		alphabet = 62
+	}
+	return count*math.Log2(alphabet) < minEntropyBits
+}

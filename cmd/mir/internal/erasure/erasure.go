@@ -1,0 +1,190 @@
+// Package erasure has `mir erasure`: asking all nodes to erase claims of one's own domain, and seeing
+// which of them have.
+package erasure
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/protocol"
+)
+
+// listedWithSubject is how many of a subject's claims a request lists.
+const listedWithSubject = "4"
+
+// NewCommand returns `mir erasure`.
+func NewCommand() *cobra.Command {
+	return cli.Group("erasure", "Erase claims of your domain at all nodes", newRequestCommand(), newStatusCommand())
+}
+
+func newRequestCommand() *cobra.Command {
+	var order client.ErasureOrder
+	var patience time.Duration
+	cmd := &cobra.Command{
+		Use:   "request (--user ID | --subject SUBJECT | CLAIM-ID...)",
+		Short: "Ask all nodes to erase a person's claims, or single claims",
+		Long: "Logs a signed erasure request, and shows which nodes have applied it. An erasure cannot be undone.\n\n" +
+			"If your home node signs your events, it also signs the request, and the API key needs the scope\n" +
+			"manage. Otherwise give --domain and --key. That key must be published, and must be the one that\n" +
+			"signed the claims or continue it (see `mir key link`).\n\n" + exitCodes,
+		Example: "  mir erasure request --user 4711\n" +
+			"  mir erasure request --subject SUBJECT --domain shop.example --key shop.pem",
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			order.Claims = args
+			cli.FlagTexts(nil, &order.User, &order.Subject)
+			if (order.User != "" || order.Subject != "") == (len(args) > 0) || order.User != "" && order.Subject != "" {
+				return errors.New("say what to erase with one of --user, --subject and claim IDs")
+			}
+			request := requestAtHome
+			if cli.Flag(cmd, "key") != "" || cli.Flag(cmd, "domain") != "" {
+				request = requestWithKey
+			}
+			node, id, err := request(cmd, order)
+			if err != nil {
+				return err
+			}
+			if id == "" { // the order named only private events
+				return nil
+			}
+			cli.Note(cmd, "The request is logged. To check on it later, run: mir erasure status %s", cli.Printable(id))
+			return report(cmd, node, id, patience)
+		},
+	}
+	cmd.Flags().StringVar(&order.User, "user", "", "your own ID of the user, if the node signs your events")
+	cmd.Flags().StringVar(&order.Subject, "subject", "", "the subject, as mir subject prints it")
+	cmd.Flags().String("key", "", "PEM file of your domain's private key, if you sign your claims yourself")
+	cmd.Flags().String("domain", "", "the domain of --key")
+	cmd.Flags().DurationVar(&patience, "wait", 10*time.Second, waitUsage)
+	keyfile.AddPassphraseFileFlag(cmd)
+	issuer.AddIssuerFlags(cmd)
+	return cmd
+}
+
+// requestAtHome has the issuer's home sign the request. The ID is "" if none had to be logged.
+func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Client, id string, _ error) {
+	identity, home, err := issuer.Home(cmd, true)
+	if err != nil {
+		return nil, "", err
+	}
+	api, err := home.Node()
+	if err != nil {
+		return nil, "", err
+	}
+	status, err := api.EraseEvents(cmd.Context(), identity.IssuerID, order)
+	if err != nil {
+		return nil, "", home.Explain(err)
+	}
+	foundNothing := status.State == client.ErasureApplied && status.ErasedPrivate+status.Erased+status.Kept == 0
+	if foundNothing {
+		warnOfNoEvents(cmd, order)
+	}
+	if !status.Unlogged {
+		if status.ErasedPrivate > 0 {
+			cli.Note(cmd, "The node has erased %s.", cli.Plural(status.ErasedPrivate, "private event"))
+		}
+		return home, status.ID, nil
+	}
+	if cli.WantsJSON(cmd) {
+		return home, "", cli.PrintJSON(cmd, status)
+	}
+	if foundNothing {
+		return home, "", cli.Print(cmd, "Nothing was erased, and no request was logged.\n")
+	}
+	return home, "", cli.Print(cmd, "The node has erased %s. It found no public claims, so no request was logged.\n",
+		cli.Plural(status.ErasedPrivate, "private event"))
+}
+
+// warnOfNoEvents follows an order that has erased nothing, which usually means that an ID was mistyped.
+func warnOfNoEvents(cmd *cobra.Command, order client.ErasureOrder) {
+	if len(order.Claims) > 0 {
+		cli.Note(cmd, "warning: no events were found with these claim IDs. They may have been erased before.")
+		return
+	}
+	cli.Note(cmd, "warning: no events were found for this ID. Is it written exactly as in your events, with the same "+
+		"capitals? The events may also have been erased before, or be public ones of an earlier domain.")
+}
+
+// requestWithKey signs the request here, and submits it to any node.
+func requestWithKey(cmd *cobra.Command, order client.ErasureOrder) (node *cli.Client, id string, _ error) {
+	if order.User != "" || cli.Flag(cmd, "key") == "" || cli.Flag(cmd, "domain") == "" {
+		return nil, "", cli.WithHint("--key and --domain go together, with --subject or claim IDs",
+			"`mir subject` derives the subject of a user.")
+	}
+	if order.Subject != "" && !cli.SubjectPattern.MatchString(order.Subject) {
+		return nil, "", cli.WithHint("--subject must be 64 lower-case hex digits", "`mir subject` derives it.")
+	}
+	domain, err := cli.DomainFlag("domain", cli.Flag(cmd, "domain"))
+	if err != nil {
+		return nil, "", err
+	}
+	key, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
+	if err != nil {
+		return nil, "", err
+	}
+	if node, err = cli.NewClient(cmd); err != nil {
+		return nil, "", err
+	}
+	draft, err := newDraft(cmd, node, domain, order)
+	if err != nil {
+		return nil, "", err
+	}
+	request, err := draft.SignWith(key)
+	if err != nil {
+		return nil, "", cli.WithoutCode(err)
+	}
+	// A submission can also get 404 for other reasons, so the node's version is found out first.
+	answer, err := node.Ask(http.MethodGet, "/erasures/"+request.ID(), "", nil)
+	if err != nil {
+		return nil, "", err
+	}
+	if answer.Refuses(http.StatusNotFound) {
+		return nil, "", cli.Rejected(cli.WithHint("this node is too old to accept erasure requests",
+			"Any other node will do: name it with --"+cli.FlagNode+"."))
+	}
+	_, _, err = cli.Send[client.Declaration](node, http.MethodPost, "/declarations/"+string(request.Kind()),
+		request.Raw())
+	return node, request.ID(), err
+}
+
+// newDraft drafts a request for the node's network. For a subject it lists a few of its claims.
+func newDraft(
+	cmd *cobra.Command, node *cli.Client, domain string, order client.ErasureOrder,
+) (draft protocol.ErasureRequestDraft, _ error) {
+	about, _, err := cli.Get[client.Node](node, "/node")
+	if err != nil {
+		return draft, err
+	}
+	draft = protocol.ErasureRequestDraft{
+		Domain: domain, Network: protocol.Network(about.Network), Claims: order.Claims, Subject: order.Subject,
+		Issued: time.Now(),
+	}
+	if order.Subject == "" {
+		return draft, nil
+	}
+	query := url.Values{"subject": {order.Subject}, "domain": {domain}, "limit": {listedWithSubject}}
+	page, _, err := cli.Get[client.ClaimPage](node, "/claims?"+query.Encode())
+	if err != nil {
+		return draft, fmt.Errorf("looking for the subject's claims: %w", err)
+	}
+	for _, stored := range page.Claims {
+		claim, err := protocol.ParseClaim(stored.Claim)
+		if err != nil {
+			return draft, cli.WrongAnswer("%q is not a claim: %w", stored.ClaimID, err)
+		}
+		draft.Claims = append(draft.Claims, claim.ID())
+	}
+	if len(draft.Claims) == 0 {
+		cli.Note(cmd, "warning: this node has no claim of %s about the subject. Check the subject.", domain)
+	}
+	return draft, nil
+}

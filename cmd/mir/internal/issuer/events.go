@@ -1,0 +1,267 @@
+package issuer
+
+import (
+	"errors"
+	"io/fs"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/base/atomicfile"
+)
+
+// maxSubjectSecret bounds a file with a subject secret, in bytes.
+const maxSubjectSecret = 2 << 10
+
+// newEventsCommand returns `mir issuer events`.
+func newEventsCommand() *cobra.Command {
+	return cli.Group("events", "Let the issuer's home sign events for the issuer's domain",
+		newEventsStartCommand(),
+		newEventKeysCommand("show", http.MethodGet, "", "Show the keys that sign events, and what to do next",
+			"The home checks which of the keys the domain publishes."),
+		newEventKeysCommand("rotate", http.MethodPost, "/rotate",
+			"Create a new signing key, which replaces the old one once it is published",
+			"The old key signs until the domain publishes the record of the new one beside it.\n"+
+				"Keep the old record: without it nobody can verify the claims that the old key signed."),
+		newEventsStopCommand(), newExportKeyCommand(), newExportSecretCommand(), newImportSecretCommand())
+}
+
+func newEventsStartCommand() *cobra.Command {
+	cmd := newEventKeysCommand("start", http.MethodPost, "",
+		"Create a signing key at the issuer's home, and print the TXT record to publish",
+		"The home signs what `mir events send` sends, once the domain publishes the record, and until it removes "+
+			"it.\n"+
+			"A key that your domain publishes can also sign statements about files.\n"+
+			"The command also creates the secret from which your users' subjects are derived: see export-secret.\n\n"+
+			"Choose --private or --public. Run the command again to change the choice for future events; the key\n"+
+			"stays the same. Events are public until you have chosen. Private events stay private if you change\n"+
+			"your domain.")
+	cmd.Flags().Bool(client.EventsPrivate, false,
+		"keep events at the home node, where only you, the linked person and audited queries can reach them "+
+			"(recommended)")
+	cmd.Flags().Bool(client.EventsPublic, false, "publish events at every node, where anybody can list them")
+	cmd.MarkFlagsMutuallyExclusive(client.EventsPrivate, client.EventsPublic)
+	return cmd
+}
+
+// chosenVisibility returns the body of a request with the choice of the flags, or nil without one.
+func chosenVisibility(cmd *cobra.Command) any {
+	for _, visibility := range []string{client.EventsPrivate, client.EventsPublic} {
+		if chosen, _ := cmd.Flags().GetBool(visibility); chosen { // only start has the flags
+			return map[string]string{"visibility": visibility}
+		}
+	}
+	return nil
+}
+
+// noteVisibility says who can see the issuer's future events.
+func noteVisibility(cmd *cobra.Command, answer *client.EventKeys) {
+	switch {
+	case answer.Warning != "":
+		cli.Note(cmd, "warning: %s.", cli.Printable(answer.Warning))
+		cli.Note(cmd, "To keep them private, run: mir issuer events start --private")
+		cli.Note(cmd, "To keep them public without this warning, use --public instead.")
+	case answer.Visibility == client.EventsPrivate:
+		cli.Note(cmd, "New events are private. No other node has a copy, so keep your own exports.")
+	case len(answer.Keys) > 0:
+		cli.Note(cmd, "New events are public: anybody can list them at any node.")
+	}
+}
+
+// warnOfAnchoredKey tells an issuer whose home cannot yet speak for it that publishing the home's key
+// changes that. The path is that of the issuer.
+func warnOfAnchoredKey(cmd *cobra.Command, home *cli.Client, path string) {
+	record, _, err := cli.Get[client.IssuerRecord](home, path)
+	if err != nil || !record.Issuer.HasAnchoredKey { // the next request reports a failure
+		return
+	}
+	cli.Note(cmd, "warning: your domain has anchored a key of its own. As long as it publishes the key for events, your home can "+
+		"also use it to sign and withdraw statements about files in your domain's name.")
+	cli.Note(cmd, "To avoid that, send events as another issuer under a subdomain, or sign them yourself with "+
+		"`mir claim sign`.")
+}
+
+// newEventKeysCommand returns a command that shows the keys that a request returns.
+func newEventKeysCommand(name, method, path, short, long string) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: name, Short: short, Long: long, Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			home, issuer, _, err := atHome(cmd, nil)
+			if err != nil {
+				return err
+			}
+			if name == "start" {
+				warnOfAnchoredKey(cmd, home, issuer)
+			}
+			body := chosenVisibility(cmd)
+			return cli.Show(home, method, issuer+"/events/key"+path, body, func(answer *client.EventKeys) error {
+				return printEventKeys(cmd, answer)
+			})
+		},
+	}
+	AddIssuerFlags(cmd)
+	return cmd
+}
+
+// printEventKeys prints the records to publish as lines of a zone file, and the rest as notes.
+func printEventKeys(cmd *cobra.Command, answer *client.EventKeys) error {
+	for _, key := range answer.Keys {
+		state := key.State
+		if !key.PublishedSince.IsZero() {
+			state += " since " + cli.FormatTime(key.PublishedSince)
+		}
+		cli.Note(cmd, "key %s…  %s", key.Fingerprint[:min(12, len(key.Fingerprint))], cli.Printable(state))
+		if err := cli.Print(cmd, "%s\n", cli.Printable(key.Record)); err != nil {
+			return err
+		}
+	}
+	noteVisibility(cmd, answer)
+	cli.Note(cmd, "Next: %s", cli.Suggested(cmd, cli.InCommands(answer.Next)))
+	return nil
+}
+
+func newEventsStopCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "stop",
+		Short: "Delete the signing keys that the issuer's home holds",
+		Long: "The home stops signing events. Keep the TXT record of its key, because others need it to verify\n" +
+			"your users' history. Remove the record only if somebody else may have the key. Once the subject\n" +
+			"secret has been used, the home keeps it, so your users keep their subjects if you start again.\n\n" +
+			"If you have sent public events, run `mir issuer events export-key` first. Without that key, you can no\n" +
+			"longer erase them.",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			home, issuer, _, err := atHome(cmd, nil)
+			if err != nil {
+				return err
+			}
+			// the home forgets them; without an answer there is no record to name
+			before, _, unknown := cli.Get[client.EventKeys](home, issuer+"/events/key")
+			return cli.Show(home, http.MethodDelete, issuer+"/events/key", nil, func(*client.WithdrawnEvents) error {
+				if err := cli.Print(cmd, "stopped\n"); err != nil || unknown != nil {
+					return err
+				}
+				for _, key := range before.Keys {
+					if key.PublishedSince.IsZero() {
+						continue
+					}
+					cli.Note(cmd, "Keep this record: without it nobody can verify your users' history any more. Remove it "+
+						"only if somebody else may have the key.")
+					cli.Note(cmd, "%s", cli.Printable(key.Record))
+				}
+				return nil
+			})
+		},
+	}
+	AddIssuerFlags(cmd)
+	return cmd
+}
+
+func newExportKeyCommand() *cobra.Command {
+	return newExportCommand("export-key", "the newest signing key",
+		"Whoever has it can sign for your domain. `mir claim sign --key FILE` reads it.",
+		func(_ *cobra.Command, home *cli.Client, issuer string) (string, error) {
+			answer, _, err := cli.Send[client.ExportedEventKeys](home, http.MethodPost, issuer+"/events/key/export",
+				nil)
+			if err != nil {
+				return "", err
+			}
+			if len(answer.PrivateKeys) == 0 {
+				return "", cli.WrongAnswer("it has no key")
+			}
+			return answer.PrivateKeys[len(answer.PrivateKeys)-1], nil
+		})
+}
+
+func newExportSecretCommand() *cobra.Command {
+	cmd := newExportCommand("export-secret", "the subject secret",
+		"Whoever has it can find out which subject is which of your users. `mir subject --secret-file FILE` "+
+			"reads it.\nKeep a copy: without it, your users get other subjects if the node loses it.",
+		func(cmd *cobra.Command, home *cli.Client, issuer string) (string, error) {
+			var body any
+			if domain := cli.Flag(cmd, flagDomain); domain != "" {
+				domain, err := cli.DomainFlag(flagDomain, domain)
+				if err != nil {
+					return "", err
+				}
+				body = map[string]string{"domain": domain}
+			}
+			path := issuer + "/events/subject-secret/export"
+			answer, _, err := cli.Send[client.SubjectSecret](home, http.MethodPost, path, body)
+			if err != nil {
+				return "", err
+			}
+			return answer.Secret + "\n", nil
+		})
+	cmd.Flags().String(flagDomain, "", "a former domain of the issuer (default: its domain)")
+	return cmd
+}
+
+const flagDomain = "domain"
+
+// newExportCommand returns a command that writes a secret to a new file.
+func newExportCommand(
+	name, what, long string, get func(cmd *cobra.Command, home *cli.Client, issuer string) (string, error),
+) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: name + " FILE", Short: "Write " + what + " to a new file, which only its owner can read", Long: long,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := checkFree(args[0]); err != nil {
+				return err
+			}
+			home, issuer, _, err := atHome(cmd, nil)
+			if err != nil {
+				return err
+			}
+			secret, err := get(cmd, home, issuer)
+			if err != nil {
+				return err
+			}
+			if err := atomicfile.CreateSecret(args[0], []byte(secret)); errors.Is(err, fs.ErrExist) {
+				return checkFree(args[0])
+			} else if err != nil {
+				return err
+			}
+			if cli.WantsJSON(cmd) {
+				return cli.PrintJSON(cmd, map[string]string{"file": args[0]})
+			}
+			return cli.Print(cmd, "%s is in %s\n", what, args[0])
+		},
+	}
+	AddIssuerFlags(cmd)
+	return cmd
+}
+
+func newImportSecretCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "import-secret FILE|-",
+		Short: "Derive subjects from your own secret, as you did before",
+		Long: "Use this if your domain has derived subjects with `mir subject --secret-file` or with its own\n" +
+			"program, so that your users keep their subjects. Run it before you send the first event. After\n" +
+			"that, the node refuses a different secret, because your users would get different subjects.",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			home, issuer, _, err := atHome(cmd, nil)
+			if err != nil {
+				return err
+			}
+			secret, err := cli.ReadInput(cmd, args[0], maxSubjectSecret)
+			if err != nil {
+				return err
+			}
+			keyfile.WarnOfReaders(cmd, args[0])
+			body := map[string]string{"secret": strings.TrimRight(string(secret), "\r\n")}
+			return cli.Show(home, http.MethodPost, issuer+"/events/subject-secret/import", body,
+				func(answer *client.ImportedSecret) error {
+					return cli.Print(cmd, "imported for %s\n", cli.Printable(answer.Domain))
+				})
+		},
+	}
+	AddIssuerFlags(cmd)
+	return cmd
+}

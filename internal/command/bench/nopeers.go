@@ -1,8 +1,0 @@
-//go:build !peers
-
-package bench
-
-import "mirnode/bench"
-
-// peers is nil in the program that is shipped, which has no use for their code.
-var peers *bench.Peers

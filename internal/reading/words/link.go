@@ -1,0 +1,63 @@
+package words
+
+import (
+	"slices"
+
+	"mirnode/internal/reading/position"
+)
+
+// Query returns the query, with its "?", that makes the page of the file show this reading again. It is
+// "" if the file's hash is enough, or if the reading is nil.
+//
+// The parameter domain names the domain that the reader asked about, and issuer the speaker of the
+// statement whose link the reader has followed. The parameters like and differs name statements about
+// similar files and say how well those matched, so a link reveals no content code.
+func (r *Reading) Query() string {
+	if r == nil || r.from.Answer == nil {
+		return ""
+	}
+	if query := r.from.Link().Encode(); query != "" {
+		return "?" + query
+	}
+	return ""
+}
+
+// OfCopy reports whether any of the reading's sentences is about a similar file.
+func (r *Reading) OfCopy() bool {
+	return r.from.Answer != nil && slices.ContainsFunc(r.from.Grounds(), isOfCopy)
+}
+
+func isOfCopy(s *position.Said) bool { return s.Match != position.MatchExact }
+
+// Preview returns the reading for a link's preview, or nil if this one will do. Anybody can write a link
+// that names any statement, and a preview appears under the node's name. So where only the link says
+// that a file matches, the preview asks the reader to check, and has no position in its sign or colour, and no quote.
+func (r *Reading) Preview() *Reading {
+	w := r.from
+	if !r.OfCopy() || !w.Linked {
+		return nil
+	}
+	preview := *r
+	preview.Caveat, preview.Related, preview.Quotes = w.text("caveat.unchecked"), nil, nil
+	all := slices.Concat([]Addition{{Says: r.Headline, Cautions: r.Cautions}}, r.Additions, r.Related)
+	if len(w.Shown) == 0 { // the headline only says that something was found
+		all = []Addition{{Cautions: slices.Concat(w.cautionsAbout(w.Grounds()[0]), r.Cautions)}}
+	}
+	for i, s := range w.Grounds() {
+		if isOfCopy(s) {
+			all[i].Says = w.withStatement("match.unchecked", s)
+		}
+	}
+	preview.Headline, preview.Cautions, preview.Additions = all[0].Says, all[0].Cautions, all[1:]
+	lead := w.Grounds()[0]
+	if isOfCopy(lead) {
+		preview.Colour, preview.Denied, preview.Method = grey, false, ""
+		preview.setSign(signUncertain)
+	}
+	if lead.Extent.OnePart() {
+		preview.Caveat += " " + w.text("search.only."+string(lead.Extent))
+	} else if lead.Match.Limited() {
+		preview.Caveat += " " + w.text("caveat.unchecked.differs")
+	}
+	return &preview
+}

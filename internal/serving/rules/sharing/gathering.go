@@ -1,0 +1,169 @@
+package sharing
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/trust/peercall"
+	"mirnode/protocol"
+)
+
+// gathering has the parts of one history, at the node that adds them up.
+type gathering struct {
+	*Exchange
+	question    question
+	own, shared []*shopCounts
+	sameAccount int
+	blocked     []client.Block
+	gaps        []gap
+	loggedAt    string
+}
+
+func (g *gathering) gather(ctx context.Context, own *accounts.Subject, links []accounts.Subject) error {
+	if len(links) == 0 {
+		if g.justMoved(ctx, own.Issuer) {
+			g.miss(gap{g.Queries.Node, own.Domain, CauseArriving})
+		}
+		return g.addOwn(ctx, own)
+	}
+	brief, cancel := context.WithTimeout(ctx, historyTime)
+	defer cancel()
+	link, others := &links[0], links[1:]
+	g.question = question{Nonce: rand.Text(), Asker: g.Queries.Node, Node: cmp.Or(link.Node, g.Queries.Node)}
+	if err := g.Activate(brief, link); err != nil {
+		if mayShare := len(others) > 0 || link.Node != ""; mayShare {
+			g.miss(gap{g.Queries.Node, link.Domain, causeOf(err)})
+		}
+		return g.addOwn(ctx, own)
+	}
+	if err := g.addOwn(ctx, link); err != nil {
+		return err
+	}
+	if !sameSubject(link, own) { // the link is from before a change of domain
+		if err := g.addOwn(ctx, own); err != nil {
+			return err
+		}
+	}
+	if link.Node != "" {
+		g.askPersonsNode(brief, link)
+		return nil
+	}
+	return g.addShared(brief, link, others)
+}
+
+func (g *gathering) addOwn(ctx context.Context, s *accounts.Subject) error {
+	c, err := g.count(ctx, s)
+	if err != nil {
+		return err
+	}
+	g.own = append(g.own, c)
+	return g.addBlocksOf(ctx, s)
+}
+
+// addShared adds what a person shares whose account is at this node.
+func (g *gathering) addShared(ctx context.Context, own *accounts.Subject, others []accounts.Subject) error {
+	g.sameAccount = sameAccount(own, others)
+	var statements []peercall.Statement
+	for _, p := range g.collect(ctx, g.question, own, others) {
+		switch {
+		case p.err != nil:
+			g.miss(p.gap(g.question))
+		case p.statement != nil:
+			statements = append(statements, *p.statement)
+		default:
+			g.shared = append(g.shared, p.counts)
+			if err := g.addBlocksOf(ctx, &p.link); err != nil {
+				return err
+			}
+		}
+	}
+	g.addStatements(ctx, own, statements)
+	return nil
+}
+
+// askPersonsNode adds what a person shares whose account is at another node.
+func (g *gathering) askPersonsNode(ctx context.Context, own *accounts.Subject) {
+	a, err := g.ask(ctx, own.Node, own, request{
+		Action: actionHistory, Link: own.Signed, Question: g.question.Nonce, Ticket: g.ticket(own, g.own[0].total()),
+	})
+	if len(a.Counts)+max(len(a.Missing), len(a.Gaps)) > accounts.MaxSubjects {
+		err = CauseInvalid
+	}
+	if errors.Is(err, errEnded) {
+		return
+	}
+	if err != nil {
+		g.miss(gap{Node: own.Node, Cause: causeOf(err)})
+		return
+	}
+	if len(a.Counts) > 0 || len(a.Gaps) > 0 {
+		g.loggedAt = own.Node
+	}
+	if a.SameAccount > 1 {
+		g.sameAccount = min(a.SameAccount, accounts.MaxSubjects)
+	}
+	if len(a.Gaps) == 0 {
+		for _, node := range a.Missing {
+			a.Gaps = append(a.Gaps, gap{Node: node, Cause: CauseSilent})
+		}
+	}
+	for _, reported := range a.Gaps {
+		g.miss(gap{cmp.Or(validDomain(reported.Node), own.Node), validDomain(reported.About), reported.Cause.known()})
+	}
+	g.addStatements(ctx, own, a.Counts)
+}
+
+// validDomain returns another node's text if it is a domain, and otherwise "".
+func validDomain(text string) string {
+	if parsed, err := protocol.ParseDomain(text); err != nil || parsed != text {
+		return ""
+	}
+	return text
+}
+
+// addStatements checks and adds the counts that homes have signed, each subject once.
+func (g *gathering) addStatements(ctx context.Context, own *accounts.Subject, statements []peercall.Statement) {
+	checked := make([]*shopCounts, len(statements))
+	failures := make([]error, len(statements))
+	inParallel(len(checked), func(i int) { checked[i], failures[i] = g.checkCounts(ctx, g.question, statements[i]) })
+	counted := map[string]bool{g.Queries.Node + " " + g.tag(g.question, own): true}
+	for i, c := range checked {
+		switch {
+		case failures[i] != nil:
+			g.miss(gap{Node: g.question.Node, Cause: causeOf(failures[i])})
+		case counted[c.Home+" "+c.Tag]:
+		case g.Blocks.Blocked("", c.Domain) != "":
+			g.addBlocks(g.Blocks.OfDomain(c.Domain))
+		case g.Blocks.Blocked(c.Issuer, "") != "":
+			g.miss(gap{g.Queries.Node, c.Domain, CauseBlocked})
+		default:
+			counted[c.Home+" "+c.Tag] = true
+			g.shared = append(g.shared, c)
+		}
+	}
+}
+
+func (g *gathering) miss(missing gap) {
+	if !slices.Contains(g.gaps, missing) {
+		g.gaps = append(g.gaps, missing)
+	}
+}
+
+func (g *gathering) addBlocksOf(ctx context.Context, s *accounts.Subject) error {
+	blocks, err := g.Blocks.OfSubject(ctx, s.Subject, s.Domain)
+	g.addBlocks(blocks)
+	return err
+}
+
+func (g *gathering) addBlocks(blocks []client.Block) {
+	for _, b := range blocks {
+		if !slices.Contains(g.blocked, b) {
+			g.blocked = append(g.blocked, b)
+		}
+	}
+}
