@@ -64,7 +64,8 @@ func TestAReviewEndsTheNotice(t *testing.T) {
 	}
 }
 
-// A translated page fails if it needs a text from internal/reading/words/en, even in a branch that is rarely shown.
+// A translated page fails if it needs a text from internal/reading/words/en, even in a branch that
+// is rarely shown.
 //
 //nolint:misspell // the name of a file
 func TestTranslatedPagesUseOnlyTranslatedTexts(t *testing.T) {

@@ -1,5 +1,9 @@
-// Package media has no code of its own. The packages below it lead from a picture, a video or a recording to the
-// statements about the file that it is a copy of. api/pages/js takes the same steps in a browser.
+// Package media makes the content codes of files. It decodes the common picture formats itself, and
+// has ffmpeg and libheif read videos and other pictures. All its functions are safe for concurrent
+// use.
+//
+// The packages below it lead from a picture, a video or a recording to the statements about the file
+// that it is a copy of. api/pages/js takes the same steps in a browser.
 //
 // # From the file to its codes
 //

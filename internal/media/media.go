@@ -1,6 +1,3 @@
-// Package media makes the content codes of files. It decodes the common picture formats itself, and
-// has ffmpeg and libheif read videos and other pictures. Nodes never use it, because files stay with
-// their owners. All functions are safe for concurrent use.
 package media
 
 import (

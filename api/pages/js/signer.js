@@ -1,4 +1,5 @@
-// Who made a verified assertion. Proved in package words does the same in Go, and both pass internal/reading/words/testdata/signers.json.
+// Who made a verified assertion. Proved in package words does the same in Go, and both pass
+// internal/reading/words/testdata/signers.json.
 
 /**
  * signerOf gives the key of the text that describes the signer, and its domain or "". A domain counts only if the home's

@@ -1,7 +1,8 @@
-// Package command is the command line of mir. commands.go lists the commands, and each package below
-// this one has those of one subject. Package cli has what they share.
+// Package command is the command line of mir. commands.go lists the commands. Each package in
+// cmd/mir/internal has the commands of one subject, and package cli there has what they share.
 //
-// cmd/mir only calls [Run], so a test can run the same commands in its own process.
+// The program only calls [Run], so a test anywhere in the module can run the same commands in its
+// own process. That is why this package is not internal.
 package command
 
 import (
@@ -11,7 +12,7 @@ import (
 )
 
 // Run executes one command line, given without the program's name, and returns the exit code. The
-// command reads the process's environment, unless ctx has one from [cli.WithEnvironment].
-func Run(ctx context.Context, args []string, s cli.Streams) int {
+// command reads the process's environment, unless ctx has one from [WithEnvironment].
+func Run(ctx context.Context, args []string, s Streams) int {
 	return cli.Run(cli.WithContacts(ctx), newRootCommand(s), args)
 }

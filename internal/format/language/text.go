@@ -129,8 +129,8 @@ func (l *Language) Refusal(english string) (string, bool) {
 	return english, false
 }
 
-// ForScripts returns the texts whose keys have one of the prefixes, as api/pages/js/dom.js reads them.
-// Values are numbered from {0}, and a form other than the default is under "KEY#FORM".
+// ForScripts returns the texts whose keys have one of the prefixes, as api/pages/js/dom.js reads
+// them. Values are numbered from {0}, and a form other than the default is under "KEY#FORM".
 func (l *Language) ForScripts(prefixes ...string) map[string]string {
 	known := sources()
 	if l.IsEnglish() {

@@ -15,8 +15,8 @@
 //
 // A code amounts to a rough thumbnail. Publish one only if the signer has chosen to.
 //
-// api/pages/js/detail takes the same steps, and testdata/vectors.json holds both to the same results.
-// Nothing here does I/O, and all functions are safe for concurrent use.
+// api/pages/js/detail takes the same steps, and testdata/vectors.json holds both to the same
+// results. Nothing here does I/O, and all functions are safe for concurrent use.
 package detail
 
 import (

@@ -1,5 +1,6 @@
-// Package check completes a look-up at one node. `mir lookup` and package reader both call it, whether they
-// ask one node or choose among several, and api/pages/js/nearby.js takes the same steps in JavaScript.
+// Package check completes a look-up at one node. `mir lookup` and package reader both call it,
+// whether they ask one node or choose among several, and api/pages/js/nearby.js takes the same
+// steps in JavaScript.
 //
 // The caller asks the node about the file's hash, because it may do so for many files at once. [At] then
 // searches for the file's copies (package gather), decides the answer, and verifies it (package verify). All the

@@ -1,4 +1,5 @@
-// Package nearby chooses among the nodes that a reader has named. api/pages/js/nearby.js does the same.
+// Package nearby chooses among the nodes that a reader has named. api/pages/js/nearby.js does the
+// same.
 //
 // About once a minute, all nodes get a request for /healthz at the same time, which reveals nothing
 // about any file. The order of their answers is the order in which they are asked. A question goes to

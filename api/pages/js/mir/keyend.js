@@ -1,4 +1,5 @@
-// Whether a key could sign at a given time. Package internal/reading/keyend does the same in Go, and explains the rules.
+// Whether a key could sign at a given time. Package internal/reading/keyend does the same in Go, and explains
+// the rules.
 
 /** @typedef {string | number | Date} Time in RFC 3339, or in milliseconds since 1970 */
 /** @typedef {"stolen" | "revoked" | "withdrawn" | "expired"} Cause */
