@@ -3,6 +3,7 @@ package assertions_test
 import (
 	"encoding/binary"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -155,6 +156,9 @@ func TestAnEarlierDenialStaysInTheFirstAnswer(t *testing.T) {
 		must(t, err)
 		if !slices.ContainsFunc(alike.Matches, func(m client.Match) bool { return m.Assertions[0].ID == denial }) {
 			r.Fatalf("the denial is not among the %d similar files", len(alike.Matches))
+		}
+		if answer := h.similar(code, client.Filter{}, ""); !reflect.DeepEqual(alike, answer) {
+			r.Fatalf("Similar(%s) = %+v, want the value of its answer, %+v", code, alike, answer)
 		}
 	})
 }
