@@ -55,6 +55,7 @@ type NamesOptions struct {
 	Logger        *slog.Logger     // nil: silent
 	// Network, if not nil, publishes the names beside its own, in place of servers started here. The
 	// fields above but Dir do not count then, and a domain once published stays until Network closes.
+	// Its type is internal, so this field may change in any release.
 	Network *testnet.Network
 }
 

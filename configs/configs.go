@@ -1,4 +1,7 @@
 // Package configs has examples of settings, and makes those of a new server.
+//
+// This package may change in any release, because it is not one of the promised packages that
+// docs/reference/versions.md lists.
 package configs
 
 import (

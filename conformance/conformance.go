@@ -14,6 +14,9 @@
 //     the need;
 //   - a case whose preparation fails could not be tested. It counts as skipped, even if it is an
 //     expected failure, and the run then cannot end in the verdict that the target conforms.
+//
+// This package may change in any release, because it is not one of the promised packages that
+// docs/reference/versions.md lists.
 package conformance
 
 import (

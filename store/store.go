@@ -33,6 +33,9 @@
 // mend.go and repair.go remove it.
 //
 // A [Store] is safe for concurrent use.
+//
+// This package may change in any release, because it is not one of the promised packages that
+// docs/reference/versions.md lists.
 package store
 
 import (

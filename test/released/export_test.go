@@ -11,13 +11,14 @@ import (
 	"strings"
 )
 
-// export returns the surface of the importable packages: their exported names and the types that
+// export returns the surface of the promised packages: their exported names and the types that
 // those refer to, as the source of one Go package. The export format of apidiff is a binary of two
 // megabytes that later versions of Go need not read, whereas source can be read and reviewed.
 //
 // The surface is one package because apidiff follows an alias or a renamed type only within a
-// package. Each name therefore includes its path. P_store_kv__Tx is store/kv.Tx, and a name that
-// begins with p_ belongs to a type that no outside program can name.
+// package. Each name therefore includes its path. P_assertions_proof__Options is
+// assertions/proof.Options. A name that begins with p_ is unexported, and one that begins with h_
+// belongs to a hidden type.
 func export(public []*types.Package) []byte {
 	e := &exporter{
 		imports: map[string]string{}, written: map[types.Object]bool{}, aliases: map[types.Object]types.Object{},
@@ -48,7 +49,7 @@ type exporter struct {
 	imports      map[string]string // the paths of other modules' packages, by their names in the file
 	declarations []string
 	written      map[types.Object]bool
-	// aliases has the first public alias of each internal or unexported type that has one. Such a
+	// aliases has the first public alias of each hidden or unexported type that has one. Such a
 	// type is declared under that name.
 	aliases map[types.Object]types.Object
 }
@@ -77,7 +78,15 @@ func (e *exporter) noteAlias(object types.Object) {
 	}
 }
 
-func isPublic(object types.Object) bool { return object.Exported() && !isInternal(object.Pkg()) }
+func isPublic(object types.Object) bool { return object.Exported() && !isHidden(object.Pkg()) }
+
+// isExcluded reports whether a field or a method of a type is outside the promise.
+func isExcluded(named *types.Named, member string) bool {
+	return slices.Contains(excluded, folderOf(named.Obj().Pkg())+"."+named.Obj().Name()+"."+member)
+}
+
+// hiddenPrefix begins the name of a hidden type without a public alias.
+const hiddenPrefix = "h"
 
 // name returns the name that one of the module's declarations has in the surface.
 func (e *exporter) name(object types.Object) string {
@@ -85,17 +94,20 @@ func (e *exporter) name(object types.Object) string {
 		object = alias
 	}
 	prefix := "p"
-	if isPublic(object) {
+	switch {
+	case isPublic(object):
 		prefix = "P"
+	case isHidden(object.Pkg()):
+		prefix = hiddenPrefix
 	}
 	path := strings.TrimPrefix(object.Pkg().Path(), module)
 	return prefix + strings.ReplaceAll(path, "/", "_") + "__" + object.Name()
 }
 
 // pathInName matches what name puts before a declaration's own name.
-var pathInName = regexp.MustCompile(`\b[Pp]_(?P<path>[a-z0-9_]+?)__`)
+var pathInName = regexp.MustCompile(`\b[Pph]_(?P<path>[a-z0-9_]+?)__`)
 
-// readable turns the names of the surface in a text back into the form store/kv.Tx.
+// readable turns the names of the surface in a text back into the form client.Claim.
 func readable(text string) string {
 	return pathInName.ReplaceAllStringFunc(text, func(match string) string {
 		return strings.ReplaceAll(pathInName.ReplaceAllString(match, "${path}."), "_", "/")
@@ -135,10 +147,10 @@ func (e *exporter) declare(object types.Object) {
 	}
 }
 
-// define declares a type with its methods, including the promoted ones. The methods of an internal
+// define declares a type with its methods, including the promoted ones. The methods of a hidden
 // type without a public alias are left out, so they are free to change.
 func (e *exporter) define(named *types.Named) {
-	hidden := isInternal(named.Obj().Pkg()) && e.aliases[named.Obj()] == nil
+	hidden := isHidden(named.Obj().Pkg()) && e.aliases[named.Obj()] == nil
 	e.add("type %s %s", e.text(named), e.underlying(named, hidden)) // with its type parameters
 	if hidden || types.IsInterface(named) {
 		return
@@ -150,7 +162,7 @@ func (e *exporter) define(named *types.Named) {
 		if ofValue.Lookup(method.Pkg(), method.Name()) != nil {
 			star = ""
 		}
-		if method.Exported() || isMarker(method) {
+		if (method.Exported() || isMarker(method)) && !isExcluded(named, method.Name()) {
 			e.add("func (%s%s) %s%s", star, e.text(receiver), method.Name(), e.signature(method.Type()))
 		}
 	}
@@ -214,6 +226,7 @@ func (e *exporter) underlying(named *types.Named, hidden bool) string {
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(fieldNames(definition, nil)))) {
 			member, index, _ := types.LookupFieldOrMethod(named, true, nil, name)
 			switch field, isField := member.(*types.Var); {
+			case isExcluded(named, name):
 			case isField && len(index) == 1:
 				members = append(members, name+" "+e.text(field.Type()))
 			case isField:

@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -89,26 +88,25 @@ func (p *program) check(path string, sources ...[]byte) (*types.Package, error) 
 	return config.Check(path, p.positions, files, nil)
 }
 
-// importable returns the packages that another module can import a name from, sorted by path.
-func (p *program) importable(t *testing.T) (found []*types.Package) {
+// promised returns those of the promised packages that the program has.
+func (p *program) promised(t *testing.T) (found []*types.Package) {
 	t.Helper()
-	for _, path := range slices.Sorted(maps.Keys(p.files)) {
-		if named := types.NewPackage(path, ""); !isOurs(named) || isInternal(named) || len(p.files[path]) == 0 {
-			continue
+	for _, folder := range promised {
+		if p.files[module+"/"+folder] == nil {
+			continue // the comparison reports each of its names as removed
 		}
-		checked, err := p.Import(path)
+		checked, err := p.Import(module + "/" + folder)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if checked.Name() != "main" && slices.ContainsFunc(checked.Scope().Names(), token.IsExported) {
-			found = append(found, checked)
-		}
+		found = append(found, checked)
 	}
 	return found
 }
 
 func isOurs(p *types.Package) bool { return p != nil && strings.HasPrefix(p.Path(), module+"/") }
 
-func isInternal(p *types.Package) bool {
-	return isOurs(p) && strings.Contains(p.Path()+"/", "/internal/")
-}
+// isHidden reports whether one of the module's packages is outside the promise.
+func isHidden(p *types.Package) bool { return isOurs(p) && !slices.Contains(promised, folderOf(p)) }
+
+func folderOf(p *types.Package) string { return strings.TrimPrefix(p.Path(), module+"/") }

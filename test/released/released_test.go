@@ -1,30 +1,23 @@
-// Package released_test checks that programs written against a release still compile, and that the
-// importable packages grow only on purpose. It compares them with the declarations that the latest
-// release exported, using the engine of golang.org/x/exp/cmd/apidiff. That release passed the same
-// test, so whatever is compatible with it is compatible with the earlier ones.
+// Package released_test checks that programs written against the promised packages of a release
+// still compile. It compares those packages with the declarations that the latest release exported,
+// using the engine of golang.org/x/exp/cmd/apidiff. That release passed the same test, so whatever
+// is compatible with it is compatible with the earlier ones.
 //
-// No outside program can name an internal type, so such a type may move, be renamed and change its
-// methods even if it appears in an exported field or signature. Its exported fields stay protected,
-// and so does everything that a public alias or an embedding type exposes.
-//
-// What has been added since the latest release must be listed in additions.txt. In a package that
-// is not meant for outside use, the list must also say why internal/ cannot hold the name.
+// A type of any other package is hidden: it may move, be renamed and change its methods even if it
+// appears in an exported field or signature. Its exported fields stay protected, and so does
+// everything that a public alias or an embedding type exposes.
 //
 // The release's declarations are in testdata/names.txt, as Go source without function bodies. After
-// a release, change the constant latest, remove the entries from additions.txt, check the release
-// out into a folder and run:
+// a release, change the constant latest, check the release out into a folder and run:
 //
 //	go test ./test/released -export FOLDER
 package released_test
 
 import (
 	"flag"
-	"fmt"
 	"go/types"
-	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,22 +28,44 @@ import (
 )
 
 // latest is the commit of the latest release.
-const latest = "2079d7fc"
+const latest = "d2f5459f"
+
+// promised has the packages whose exported names are stable.
+var promised = []string{
+	"client", "reader", "protocol", "verifier", "discovery", "translog", "iscc", "assertions/proof", "node", "cluster",
+}
+
+// excluded has the fields and methods of those packages whose comments say that they may change.
+var excluded = []string{"node.Node.MirrorStatus", "cluster.Options.Network", "cluster.NamesOptions.Network"}
 
 var exportFrom = flag.String("export", "", "first export the release that is checked out in this folder")
 
-func TestReleasedPackagesStayCompatible(t *testing.T) {
+func TestPromisedPackagesStayCompatible(t *testing.T) {
 	testtier.Long(t)
 	names := filepath.Join("testdata", "names.txt")
 	if *exportFrom != "" {
-		if err := os.WriteFile(names, export(load(t, *exportFrom).importable(t)), 0o600); err != nil {
+		if err := os.WriteFile(names, export(load(t, *exportFrom).promised(t)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	released := surface{latest, readFile(t, names)}
-	current := load(t, filepath.Join("..", ".."))
-	for _, problem := range problems(t, released, current, string(readFile(t, "additions.txt"))) {
-		t.Error(problem)
+	for _, change := range breaks(t, readFile(t, names), load(t, filepath.Join("..", ".."))) {
+		t.Errorf("since %s: %s", latest, change)
+	}
+}
+
+func TestTheManualListsThePromisedPackages(t *testing.T) {
+	page := string(readFile(t, filepath.Join("..", "..", "docs", "reference", "versions.md")))
+	_, section, _ := strings.Cut(page, "\n## Go packages\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	var listed []string
+	for line := range strings.Lines(section) {
+		if row, isRow := strings.CutPrefix(line, "| `"); isRow {
+			name, _, _ := strings.Cut(row, "`")
+			listed = append(listed, name)
+		}
+	}
+	if !slices.Equal(listed, promised) {
+		t.Errorf("versions.md lists the packages %q, want %q", listed, promised)
 	}
 }
 
@@ -63,110 +78,26 @@ func readFile(t *testing.T, name string) []byte {
 	return content
 }
 
-// surface is what export returned for a release.
-type surface struct {
-	release string
-	source  []byte
-}
-
-// problems describes the changes that break a release, and where the additions since that release
-// differ from the list.
-func problems(t *testing.T, released surface, current *program, list string) (found []string) {
+// breaks describes the changes that could stop a program from compiling. released is what export
+// returned for the release.
+func breaks(t *testing.T, released []byte, current *program) (found []string) {
 	t.Helper()
-	check := func(s surface) *types.Package {
-		checked, err := current.check("surface", s.source)
+	check := func(of string, surface []byte) *types.Package {
+		checked, err := current.check("surface", surface)
 		if err != nil {
-			t.Fatalf("the surface of %s does not compile: %v", s.release, err)
+			t.Fatalf("the surface of %s does not compile: %v", of, err)
 		}
 		return checked
 	}
-	now := check(surface{"the current code", export(current.importable(t))})
-	before := check(released)
-	breaks, added := compare(before, now)
-	for _, change := range breaks {
-		found = append(found, fmt.Sprintf("since %s: %s", released.release, change))
-	}
-	return append(found, unlisted(before, added, list)...)
-}
-
-var (
-	// ofHiddenType matches a change to an internal type that has no public alias.
-	ofHiddenType = regexp.MustCompile(`^p_\w*internal_`)
-	// receiverMarks turns (*T).Method into T.Method.
-	receiverMarks = strings.NewReplacer("(*", "", ")", "")
-	// typeParameters matches the brackets in T[E].Method.
-	typeParameters = regexp.MustCompile(`\[.*\]`)
-)
-
-// compare returns the changes that could stop a program from compiling, and the names, fields and
-// methods that were added. The members of a new type are not listed separately.
-func compare(before, after *types.Package) (breaks, added []string) {
-	for _, change := range apidiff.Changes(before, after).Changes {
+	now := check("the current code", export(current.promised(t)))
+	before := check("the release", released)
+	for _, change := range apidiff.Changes(before, now).Changes {
 		subject, what, _ := strings.Cut(change.Message, ": ")
-		subject = typeParameters.ReplaceAllString(receiverMarks.Replace(subject), "")
-		switch hidden := ofHiddenType.MatchString(subject); {
-		case hidden && strings.Contains(what, "comparable"): // nearly all of them are used through pointers
-		case !change.Compatible:
-			breaks = append(breaks, readable(change.Message))
-		case what == "added" && !hidden:
-			added = append(added, readable(subject))
+		// Nearly all hidden types are used through pointers, so they need not stay comparable.
+		isHarmless := strings.HasPrefix(subject, hiddenPrefix+"_") && strings.Contains(what, "comparable")
+		if !change.Compatible && !isHarmless {
+			found = append(found, readable(change.Message))
 		}
-	}
-	return breaks, added
-}
-
-// forOutsideUse has the packages that docs/reference/api.md recommends to other programs. The others
-// are importable only because they were released that way.
-var forOutsideUse = []string{
-	"assertions/proof", "client", "discovery", "iscc", "node", "protocol", "reader", "translog", "verifier",
-}
-
-// whyNotInternal begins the sentence that a name needs if its package is not in forOutsideUse.
-const whyNotInternal = "Not internal because"
-
-// unlisted describes the new packages, the additions that the list lacks, and the faults of the
-// list.
-func unlisted(before *types.Package, added []string, list string) (found []string) {
-	listed := map[string]bool{}
-	for line := range strings.Lines(list) {
-		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
-			continue
-		}
-		names, use, _ := strings.Cut(line, ":")
-		if strings.TrimSpace(use) == "" {
-			found = append(found, fmt.Sprintf("additions.txt does not say how outside programs use %s", names))
-		}
-		_, reason, _ := strings.Cut(use, whyNotInternal)
-		for name := range strings.FieldsSeq(names) {
-			listed[name] = true
-			if !slices.Contains(forOutsideUse, packageOf(name)) && strings.Trim(reason, " .") == "" {
-				found = append(found, fmt.Sprintf("%s is in a package that is not meant for outside use: "+
-					"move it under internal/, or end its line in additions.txt with %q", name, whyNotInternal+" …"))
-			}
-			if !slices.Contains(added, name) {
-				found = append(found, fmt.Sprintf("additions.txt lists %s, which is not an addition: remove it", name))
-			}
-		}
-	}
-	released, newPackages := map[string]bool{}, map[string]bool{}
-	for _, name := range before.Scope().Names() {
-		released[packageOf(readable(name))] = true
-	}
-	for _, name := range added {
-		switch {
-		case !released[packageOf(name)]:
-			newPackages[packageOf(name)] = true
-		case !listed[name]:
-			found = append(found, fmt.Sprintf("%s is new: keep it internal, or list it in additions.txt", name))
-		}
-	}
-	for _, path := range slices.Sorted(maps.Keys(newPackages)) {
-		found = append(found, path+" is new and importable, so its names could never change: put it under internal/")
 	}
 	return found
-}
-
-func packageOf(name string) string {
-	path, _, _ := strings.Cut(name, ".")
-	return path
 }

@@ -27,19 +27,18 @@ func (s source) program() *program {
 	return newProgram(files, func(name string) ([]byte, error) { return fs.ReadFile(contents, name) })
 }
 
-// change is a module after a change, its list of additions, and a part of each problem that it has.
+// change is a module after a change, and a part of the description of each break.
 type change struct {
 	after source
-	list  string
 	want  []string
 }
 
 func expect(t *testing.T, changes map[string]change, released source) {
 	t.Helper()
-	before := surface{"v1", export(released.program().importable(t))}
+	before := export(released.program().promised(t))
 	for name, c := range changes {
 		t.Run(name, func(t *testing.T) {
-			got := problems(t, before, c.after.program(), c.list)
+			got := breaks(t, before, c.after.program())
 			matches := len(got) == len(c.want)
 			for _, part := range c.want {
 				matches = matches && strings.Contains(strings.Join(got, "\n"), part)
@@ -51,9 +50,6 @@ func expect(t *testing.T, changes map[string]change, released source) {
 	}
 }
 
-// reason ends a line of additions to a package that is not meant for outside use.
-const reason = " Not internal because T is released.\n"
-
 func want(parts ...string) []string { return parts }
 
 func TestABreakIsNoticed(t *testing.T) {
@@ -63,51 +59,54 @@ func TestABreakIsNoticed(t *testing.T) {
 		typeI = "type I interface{ M() }\n"
 	)
 	expect(t, map[string]change{
-		"nothing changes":    {after: source{"p": typeT + funcF + typeI}},
-		"a function is gone": {after: source{"p": typeT + typeI}, want: want("since v1: p.F: removed")},
+		"nothing changes":    {after: source{"client": typeT + funcF + typeI}},
+		"a function is gone": {after: source{"client": typeT + typeI}, want: want("client.F: removed")},
 		"a field changes": {
-			after: source{"p": "type T struct{ A string }\n" + funcF + typeI}, want: want("p.T.A: changed"),
+			after: source{"client": "type T struct{ A string }\n" + funcF + typeI}, want: want("client.T.A: changed"),
 		},
 		"a field moves into an embedded struct": {
-			after: source{"p": "type T struct{ u }\ntype u struct{ A int }\n" + funcF + typeI},
-			want:  want("p.T.A: removed"),
+			after: source{"client": "type T struct{ u }\ntype u struct{ A int }\n" + funcF + typeI},
+			want:  want("client.T.A: removed"),
 		},
 		"an interface gains a method": {
-			after: source{"p": typeT + funcF + "type I interface{ M(); N() }"}, want: want("since v1: p.I.N: added"),
+			after: source{"client": typeT + funcF + "type I interface{ M(); N() }"}, want: want("client.I.N: added"),
 		},
 		"a renamed type leaves an alias": {
-			after: source{"p": "type T = U\ntype U struct{ A int }\nfunc F(U)\n" + typeI},
-			list:  "p.U: It is a better name." + reason,
+			after: source{"client": "type T = U\ntype U struct{ A int }\nfunc F(U)\n" + typeI},
 		},
-	}, source{"p": typeT + funcF + typeI})
+	}, source{"client": typeT + funcF + typeI})
 }
 
 func TestATypeWithAPublicAliasStaysProtected(t *testing.T) {
 	moved := func(definition string) source {
-		return source{"p": "type T = q.U\nfunc F(q.U)", "p/internal/q": definition}
+		return source{"client": "type T = q.U\nfunc F(q.U)", "client/internal/q": definition}
 	}
 	const whole = "type U struct{ A int }\nfunc (U) M()"
 	changes := map[string]change{
 		"it has only moved": {after: moved(whole)},
-		"a field changes":   {after: moved("type U struct{ A string }\nfunc (U) M()"), want: want("p.T.A: changed")},
-		"a method is gone":  {after: moved("type U struct{ A int }"), want: want("p.T.M: removed")},
-		"a method is new":   {after: moved(whole + "\nfunc (*U) N()"), want: want("p.T.N is new")},
+		"a field changes": {
+			after: moved("type U struct{ A string }\nfunc (U) M()"), want: want("client.T.A: changed"),
+		},
+		"a method is gone": {after: moved("type U struct{ A int }"), want: want("client.T.M: removed")},
+		"a method is new":  {after: moved(whole + "\nfunc (*U) N()")},
 		"it is no longer comparable": {
 			after: moved("type U struct{ A int; b []byte }\nfunc (U) M()"), want: want("comparable"),
 		},
 	}
-	expect(t, changes, source{"p": "type T struct{ A int }\nfunc (T) M()\nfunc F(T)"})
-	expect(t, changes, source{"p": "type T = r.V\nfunc F(T)", "internal/r": "type V struct{ A int }\nfunc (V) M()"})
+	expect(t, changes, source{"client": "type T struct{ A int }\nfunc (T) M()\nfunc F(T)"})
+	expect(t, changes, source{
+		"client": "type T = r.V\nfunc F(T)", "internal/r": "type V struct{ A int }\nfunc (V) M()",
+	})
 	expect(t, map[string]change{
 		"the alias is a pointer": {
-			after: source{"p": "type T = *q.U", "internal/q": "type U struct{ A int }"}, want: want("M: removed"),
+			after: source{"client": "type T = *q.U", "internal/q": "type U struct{ A int }"}, want: want("M: removed"),
 		},
-	}, source{"p": "type T = *q.U", "internal/q": whole})
+	}, source{"client": "type T = *q.U", "internal/q": whole})
 }
 
 func TestAnInternalTypeMayChange(t *testing.T) {
 	with := func(definition string) source {
-		return source{"p": "type T struct{ B *r.V }", "s": "func F(*r.V)", "internal/wing/r": definition}
+		return source{"client": "type T struct{ B *r.V }", "reader": "func F(*r.V)", "store/r": definition}
 	}
 	expect(t, map[string]change{
 		"it moves and is renamed": {after: with("type V struct{ A int }\nfunc (*V) M()")},
@@ -115,72 +114,69 @@ func TestAnInternalTypeMayChange(t *testing.T) {
 		"it gains fields":         {after: with("type V struct{ A int; C []byte }")},
 		"it loses a field":        {after: with("type V struct{}"), want: want(".A: removed")},
 		"the field that has it is gone": {
-			after: source{"p": "type T struct{}", "s": "func F(*q.U)", "internal/q": "type U struct{ A int }"},
-			want:  want("p.T.B: removed"),
+			after: source{
+				"client": "type T struct{}", "reader": "func F(*q.U)", "internal/q": "type U struct{ A int }",
+			},
+			want: want("client.T.B: removed"),
 		},
 		"a value no longer fits the function": {
 			after: source{
-				"p": "type T struct{ B *r.V }", "s": "func F(*r.W)",
+				"client": "type T struct{ B *r.V }", "reader": "func F(*r.W)",
 				"internal/r": "type V struct{ A int }\ntype W struct{ A int }",
 			},
-			want: want("s.F: changed"),
+			want: want("reader.F: changed"),
 		},
 		"a pointer becomes a value": {
-			after: source{"p": "type T struct{ B *q.U }", "s": "func F(q.U)", "internal/q": "type U struct{ A int }"},
-			want:  want("s.F: changed"),
+			after: source{
+				"client": "type T struct{ B *q.U }", "reader": "func F(q.U)", "internal/q": "type U struct{ A int }",
+			},
+			want: want("reader.F: changed"),
 		},
 	}, source{
-		"p": "type T struct{ B *q.U }", "s": "func F(*q.U)", "internal/q": "type U struct{ A int }\nfunc (*U) M()",
+		"client": "type T struct{ B *q.U }", "reader": "func F(*q.U)",
+		"internal/q": "type U struct{ A int }\nfunc (*U) M()",
 	})
 }
 
 func TestWhatAnEmbeddedInternalTypePromotesStaysProtected(t *testing.T) {
 	with := func(fields, method, required string) source {
 		return source{
-			"p":          "type T struct{ q.U }\ntype I interface{ q.J }",
+			"client":     "type T struct{ q.U }\ntype I interface{ q.J }",
 			"internal/q": "type U struct{" + fields + "}\nfunc (*U) " + method + "\ntype J interface{" + required + "}",
 		}
 	}
 	expect(t, map[string]change{
 		"nothing changes":     {after: with("A int", "M()", "K()")},
-		"a method changes":    {after: with("A int", "M(int)", "K()"), want: want("(*p.T).M: changed")},
-		"a field is new":      {after: with("A, B int", "M()", "K()"), want: want("p.T.B is new")},
-		"a field is gone":     {after: with("", "M()", "K()"), want: want("p.T.A: removed", "q.U.A: removed")},
-		"the interface grows": {after: with("A int", "M()", "K(); L()"), want: want("since v1: p.I.L: added")},
+		"a method changes":    {after: with("A int", "M(int)", "K()"), want: want("(*client.T).M: changed")},
+		"a field is new":      {after: with("A, B int", "M()", "K()")},
+		"a field is gone":     {after: with("", "M()", "K()"), want: want("client.T.A: removed", "q.U.A: removed")},
+		"the interface grows": {after: with("A int", "M()", "K(); L()"), want: want("client.I.L: added")},
 	}, with("A int", "M()", "K()"))
 }
 
-func TestAdditionsMustBeListed(t *testing.T) {
-	const generic = "type G[E any] struct{ V E }\nfunc (G[X]) Get() X\n"
-	released := source{"p": "type T struct{ A int }", "q/r": generic}
-	grown := source{
-		"p":   "type T struct{ A, B int }\nfunc (*T) M()\ntype N struct{ C int }\nconst K = 1",
-		"q/r": generic + "func (*G[E]) Set(E)",
-	}
-	const list = "# A comment.\n\np.T.B p.T.M: Programs use them." + reason + "p.N q/r.G.Set: These too." + reason
+func TestOnlyPromisedNamesAreProtected(t *testing.T) {
+	const (
+		generic = "type G[E any] struct{ V E }\nfunc (G[X]) Get() X\n"
+		options = "type Options struct{ Dir string; Network *store.N }"
+		network = "type N struct{ A int }\nfunc F()"
+	)
 	expect(t, map[string]change{
-		"nothing is added": {after: released},
-		"none is listed": {
-			after: grown, want: want("p.T.B is new", "p.T.M is new", "p.N is new", "p.K is new", "q/r.G.Set is new"),
+		"a promised package grows": {
+			after: source{"client": generic + "func (*G[E]) Set(E)\nconst K = 1", "cluster": options, "store": network},
 		},
-		"all are listed": {after: grown, list: list + "p.K: So is this." + reason},
-		"one has no use": {after: grown, list: list + "p.K", want: want("how outside programs use p.K", "p.K is in")},
-		"one is not new": {after: released, list: "p.T.A: Programs use it." + reason, want: want("p.T.A, which is not")},
-		"a package is new": {
-			after: source{"p": released["p"], "q/r": generic, "q": "func F()\nfunc G()", "internal/s": "func F()"},
-			list:  "q.F q.G: Listing them does not help." + reason, want: want("q is new and importable"),
+		"another package changes": {
+			after: source{"client": generic, "cluster": options, "store": "type N struct{}"},
 		},
-	}, released)
-}
-
-func TestOnlyPackagesForOutsideUseGrowWithoutAReason(t *testing.T) {
-	const before, after = "type T struct{}", "type T struct{ A int }"
-	grown := source{"client": after, "store": after}
-	const line = "client.T.A store.T.A: Programs read them."
-	refused := want("store.T.A is in a package that is not meant for outside use")
-	expect(t, map[string]change{
-		"there is no reason":  {after: grown, list: line, want: refused},
-		"the reason is empty": {after: grown, list: line + " Not internal because.", want: refused},
-		"there is a reason":   {after: grown, list: line + reason},
-	}, source{"client": before, "store": before})
+		"an excluded field is gone": {
+			after: source{"client": generic, "cluster": "type Options struct{ Dir string }"},
+		},
+		"the field beside it is gone": {
+			after: source{"client": generic, "cluster": "type Options struct{ Network *store.N }", "store": network},
+			want:  want("cluster.Options.Dir: removed"),
+		},
+		"a promised package moves": {
+			after: source{"internal/client": generic, "cluster": options, "store": network},
+			want:  want("client.G: removed"),
+		},
+	}, source{"client": generic, "cluster": options, "store": network})
 }

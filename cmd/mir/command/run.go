@@ -3,6 +3,9 @@
 //
 // The program only calls [Run], so a test anywhere in the module can run the same commands in its
 // own process. That is why this package is not internal.
+//
+// This package may change in any release, because it is not one of the promised packages that
+// docs/reference/versions.md lists.
 package command
 
 import (
