@@ -24,6 +24,7 @@ const root = "../.."
 type listed struct {
 	ImportPath string
 	Imports    []string
+	Deps       []string // everything that it links
 	GoFiles    []string
 }
 
@@ -45,7 +46,8 @@ var goList = sync.OnceValues(func() ([]byte, error) {
 	if err := touchSources(); err != nil {
 		return nil, err
 	}
-	return exec.CommandContext(context.Background(), "go", "list", "-json=ImportPath,Imports,GoFiles", "./...").Output()
+	const fields = "-json=ImportPath,Imports,Deps,GoFiles"
+	return exec.CommandContext(context.Background(), "go", "list", fields, "./...").Output()
 })
 
 func listPackages(t *testing.T) []listed {
