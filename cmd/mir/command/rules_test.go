@@ -153,12 +153,13 @@ func TestEveryCommandOnAFullDisk(t *testing.T) {
 
 func TestNoCommandGoesAroundRun(t *testing.T) {
 	around := regexp.MustCompile(`os\.Stdout|fmt\.Print|os\.Exit\(|signal\.NotifyContext|\.SetOut\(`)
-	files, err := filepath.Glob("*/*.go")
+	files, err := filepath.Glob("../internal/*/*.go")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %d source files (%v), want some", len(files), err)
 	}
 	for _, file := range files {
-		if strings.HasSuffix(file, "_test.go") || file == "cli/run.go" || file == "cli/signals.go" {
+		isRun := file == "../internal/cli/run.go" || file == "../internal/cli/signals.go"
+		if strings.HasSuffix(file, "_test.go") || isRun {
 			continue
 		}
 		source, err := os.ReadFile(file)

@@ -20,7 +20,7 @@ import (
 var update = flag.Bool("update", false, "write the bundle that package proof is tested with")
 
 // bundleFile is the answer that package proof is tested with.
-const bundleFile = "proof/testdata/superseded.json"
+const bundleFile = "../../../../assertions/proof/testdata/superseded.json"
 
 // superseded makes an assertion with signed texts, metadata, an edit, a revocation and a successor.
 func (h *testHome) superseded() (old, successor [32]byte) {
