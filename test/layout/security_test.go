@@ -75,13 +75,14 @@ func checkNamedTests(t *testing.T, passage, shownBy string) {
 // TestAccountsKnowNoClaims: what a person does cannot be kept beside who the person is.
 func TestAccountsKnowNoClaims(t *testing.T) {
 	t.Chdir(root)
+	may := []string{"internal/base", "internal/format", "internal/serving/moderation/restore", "store/kv"}
 	for _, p := range listPackages(t) {
 		if p.ImportPath != "mirnode/internal/serving/services/accounts" {
 			continue
 		}
 		for _, imported := range p.Imports {
-			if strings.HasPrefix(imported, module+"/") && !strings.HasPrefix(imported, "mirnode/internal/") && imported != "mirnode/store/kv" {
-				t.Errorf("package accounts imports %s, want only store/kv and packages under internal/", imported)
+			if isOurs(imported) && !within(imported, may...) {
+				t.Errorf("package accounts imports %s, want only %q", imported, may)
 			}
 		}
 		return
