@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -269,6 +270,22 @@ func TestFederationPageSettings(t *testing.T) {
 		}
 		if _, err := node.Load(node.Sources{File: writeFile(t, "example.yaml", settings)}); err != nil {
 			t.Errorf("%v\n%s", err, settings)
+		}
+	}
+}
+
+// A program cannot import the constants of a plan, so it writes their names and may mistype them.
+func TestPlansThatAreSetInCodeAreChecked(t *testing.T) {
+	for want, tiers := range map[string]node.Tiers{
+		"":                            {"press": {{Use: "lookups", Count: 30, Per: "minute"}}, "unlimited": {}},
+		`"lookup" is not one of`:      {"press": {{Use: "lookup", Count: 30, Per: "minute"}}},
+		`"min" is not one of`:         {"press": {{Use: "lookups", Count: 30, Per: "min"}}},
+		`issuers.tiers: press: "look`: {"press": {{Use: "lookups", Per: "minute"}}},
+	} {
+		c := node.Default()
+		c.Issuers.Tiers = tiers
+		if err := c.Validate(); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("Validate() with the plans %s = %v, want %q", tiers, err, want)
 		}
 	}
 }

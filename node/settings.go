@@ -77,7 +77,10 @@ type (
 	Storage = settings.Storage
 	// Store has the sizes of the store's buffers, and its database.
 	Store = settings.Store
-	// Tiers are the limits of plans, by the plan's name.
+	// Tiers are the limits of plans, by the plan's name. Write them with the words of the setting
+	// issuers.tiers, or give that setting to [Load] if the limits are not constants:
+	//
+	//	node.Tiers{"press": {{Use: "lookups", Count: 30, Per: "minute"}}}
 	Tiers = settings.Tiers
 	// TLS says where the certificate comes from.
 	TLS = settings.TLS

@@ -36,6 +36,16 @@ func (t Tiers) String() string {
 	return strings.Join(list, ",")
 }
 
+// check finds the mistakes in limits that a program has set in code, and that were thus never parsed.
+func (t Tiers) check() error {
+	for _, name := range slices.Sorted(maps.Keys(t)) {
+		if _, err := hosted.ParseTier(t[name].String()); err != nil && len(t[name]) > 0 {
+			return fmt.Errorf("issuers.tiers: %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
 func (t Tiers) set(entries []string) error {
 	clear(t)
 	for _, entry := range entries {
@@ -112,6 +122,7 @@ func (c *Config) checkIssuers() error {
 		atMost("issuers.activity_assertions", i.ActivityAssertions, maxActivityAssertions),
 		oneOf("submission", c.Submission, submissionOpen, submissionPartners),
 		atMost("issuers.activity_days", i.ActivityDays, maxActivityDays),
+		i.Tiers.check(),
 	}
 	if c.Submission == submissionPartners && c.Domain == "" {
 		faults = append(faults, errors.New("submission: partners needs a domain, since partners are issuers of this "+
