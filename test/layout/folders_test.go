@@ -16,10 +16,12 @@ import (
 func TestNoCircleJoinsFolders(t *testing.T) {
 	t.Chdir(root)
 	packages := listPackages(t)
-	for _, divided := range [][]string{{"internal"}, {"internal", "internal/serving"}} {
-		for _, found := range importsOnCircles(packages, divided...) {
-			t.Errorf("%s, which is part of a circle of folders: move what both need to a lower folder", found)
-		}
+	found := importsOnCircles(packages, "internal")
+	if len(found) == 0 {
+		found = importsOnCircles(packages, "internal", "internal/serving")
+	}
+	for _, one := range found {
+		t.Errorf("%s, which is part of a circle of folders: move what both need to a lower folder", one)
 	}
 }
 
