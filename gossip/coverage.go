@@ -109,7 +109,7 @@ func (f *Federation) judge(ctx context.Context) {
 	follow := func(name, source, failure string) {
 		change(name, func(l *coverage.Log) { l.Source, l.Failure = source, failure })
 	}
-	copies, _ := f.mirror.(*mirror.Mirror) // the interface is released, so it cannot gain methods
+	copies, _ := f.mirror.(*mirror.Mirror)
 	unheld := f.o.Store.Unheld() != nil
 	statuses, _ := f.o.Store.LogStatuses(0, math.MaxInt)
 	for _, s := range statuses {

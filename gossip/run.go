@@ -200,7 +200,7 @@ func (f *Federation) keepForks(ctx context.Context) {
 
 // keepMerging fetches the records in the other branches of frozen logs.
 func (f *Federation) keepMerging(ctx context.Context) {
-	m, ok := f.mirror.(*mirror.Mirror) // the interface is released, so it cannot gain this method
+	m, ok := f.mirror.(*mirror.Mirror)
 	for ok && sleep(ctx, jitter(retryMin), nil) {
 		if err := m.MergeForks(ctx); err != nil && ctx.Err() == nil {
 			f.log.Debug("a branch of a frozen log cannot be read", "error", err)
@@ -280,7 +280,7 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 // leftAlone reports whether the operator has removed the last peer, and the log holds everything that
 // this machine has signed.
 func (f *Federation) leftAlone() bool {
-	s, ok := f.o.Store.(interface{ Unbroken() bool }) // the interface is released, so it cannot gain this method
+	s, ok := f.o.Store.(interface{ Unbroken() bool })
 	return ok && s.Unbroken() && len(f.registry.Named()) == 0 && len(f.registry.Admitted()) == 0
 }
 

@@ -63,20 +63,18 @@ type API struct {
 	Metrics *metrics.Counters
 
 	// These are nil for a node that keeps no assertions.
-	Lookups Lookups
-	Reader  Reader
-	Homes   Homes
-	Writer  Writer
-	Editor  Editor
-	Index   *logindex.Service // nil for a node without a log, which proves nothing
-
-	// These are also nil if the implementation of api.Assertions lacks their methods.
+	Lookups  Lookups
+	Reader   Reader
+	Homes    Homes
+	Writer   Writer
+	Editor   Editor
 	Filtered FilteredLookups
 	Alike    AlikeLookups
 	Changes  ChangeLister
 	Checker  *imports.Checker
 
-	Storage *budget.Ledger // counts the bytes of batches; nil for no limit
+	Index   *logindex.Service // nil for a node without a log, which proves nothing
+	Storage *budget.Ledger    // counts the bytes of batches; nil for no limit
 
 	SharePage wire.Handler // answers a browser that opens the link to a look-up
 	IsHome    bool         // the node has issuers of its own

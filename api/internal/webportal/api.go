@@ -70,7 +70,7 @@ type API struct {
 	Hosted     Hosted // nil for a node without issuers of its own
 	Issuers    Issuers
 	Assertions Assertions // nil for a node that keeps no assertions
-	Lists      Lists      // nil if Assertions has no such lists
+	Lists      Lists      // nil for a node that keeps no assertions
 	Claims     Claims
 	Keys       *metered.Keys
 	KeyStatus  *keystatus.Index // may be nil

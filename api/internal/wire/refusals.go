@@ -15,7 +15,7 @@ import (
 	"mirnode/internal/serving/services/hosted"
 )
 
-// Six released packages have a refusal type of their own, and all newer code uses refusal.Error.
+// Six services have a refusal type of their own, and all other code uses refusal.Error.
 // This file is the only one in the API that knows the six.
 
 // refusalKinds has the kinds of refusals, by their status. Every other kind gets 400.

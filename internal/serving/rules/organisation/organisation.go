@@ -75,7 +75,7 @@ type Rules struct {
 	Directory  Directory
 	Keys       SigningKeys
 	Assertions Assertions
-	Lists      Lists // nil if Assertions has no such lists
+	Lists      Lists // nil for a node that keeps no assertions
 	Feed       *feed.Feed
 
 	// deciding is held while a request for a key is approved or cancelled, and during a way out, so
