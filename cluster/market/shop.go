@@ -1,6 +1,9 @@
 // Package market plays shops and their customers in a cluster, through the nodes' public API. The
 // demo, the benchmarks and the tests use it. Its functions wait for DNS, mail and peers until their
 // context ends, so give them a deadline.
+//
+// This package may change in any release, because it is not one of the promised packages that
+// docs/reference/versions.md lists.
 package market
 
 import (
