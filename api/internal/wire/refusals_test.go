@@ -9,13 +9,6 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/serving/services/accounts"
-	"mirnode/internal/serving/services/assertions"
-	"mirnode/internal/serving/services/events"
-	"mirnode/internal/serving/services/feed"
-	"mirnode/internal/serving/services/history"
-	"mirnode/internal/serving/services/hosted"
-	"mirnode/protocol"
 )
 
 func answerTo(t *testing.T, err error) *wire.Problem {
@@ -24,23 +17,13 @@ func answerTo(t *testing.T, err error) *wire.Problem {
 }
 
 func TestEveryKindOfRefusalHasItsStatus(t *testing.T) {
-	// The statuses are in the order of each package's kinds, which begin at 1.
-	for _, c := range []struct {
-		refuse   func(kind int) error
-		statuses []int
-	}{
-		{func(k int) error { return &refusal.Error{Kind: refusal.Kind(k)} }, []int{400, 403, 404, 503, 422, 429, 421}},
-		{func(k int) error { return &assertions.Refusal{Kind: assertions.Kind(k)} }, []int{400, 403, 404}},
-		{func(k int) error { return &hosted.Refusal{Kind: hosted.Kind(k)} }, []int{400, 401, 402, 403, 404, 429}},
-		{func(k int) error { return &accounts.Refusal{Kind: accounts.Kind(k)} }, []int{400, 401, 403, 403, 404, 429}},
-		{func(k int) error { return &events.Refusal{Kind: events.Kind(k)} }, []int{400, 403, 404, 503}},
-		{func(int) error { return &feed.Refusal{} }, []int{400}},
-		{func(int) error { return history.Refusal("") }, []int{400}},
+	for kind, want := range map[refusal.Kind]int{
+		refusal.Invalid: 400, refusal.Unauthenticated: 401, refusal.PaymentRequired: 402, refusal.Forbidden: 403,
+		refusal.Unconfirmed: 403, refusal.NotFound: 404, refusal.NotHeld: 421, refusal.Unprocessable: 422,
+		refusal.TooMany: 429, refusal.Unavailable: 503,
 	} {
-		for i, want := range c.statuses {
-			if err := c.refuse(i + 1); answerTo(t, err).Status != want {
-				t.Errorf("%#v got the status %d, want %d", err, answerTo(t, err).Status, want)
-			}
+		if got := answerTo(t, refusal.New(kind, "", "no")).Status; got != want {
+			t.Errorf("the kind %d got the status %d, want %d", kind, got, want)
 		}
 	}
 }
@@ -52,16 +35,15 @@ func TestARefusalKeepsItsDetails(t *testing.T) {
 		members string
 		wait    time.Duration
 	}{
-		{&refusal.Error{Message: "no", Hint: "h", RetryAfter: time.Hour}, `"hint":"h"`, time.Hour},
-		{&assertions.Refusal{Message: "no", Code: protocol.KeyExpired}, correct + `,"code":"KEY_EXPIRED"`, 0},
-		{&hosted.Refusal{Kind: hosted.TooMany, Message: "no", RetryAfter: time.Hour}, correct, time.Hour},
-		{&accounts.Refusal{Kind: accounts.Unconfirmed, Message: "no"}, correct + `,"confirm":true`, 0},
+		{refusal.New(refusal.Invalid, "h", "no"), `"hint":"h"`, 0},
+		{refusal.New(refusal.Invalid, "", "no"), correct, 0},
+		{refusal.New(refusal.Unconfirmed, "", "no"), correct + `,"confirm":true`, 0},
+		{refusal.Wait(time.Hour, "no"), `"hint":"try again in 1h0m0s"`, time.Hour},
+		{refusal.Wait(time.Millisecond, "no"), `"hint":"try again in 1s"`, time.Millisecond},
 		{
-			&accounts.Refusal{Kind: accounts.TooMany, Message: "no", RetryAfter: time.Second},
-			`"hint":"try again in 1s"`, time.Second,
+			&refusal.Error{Kind: refusal.Invalid, Code: "KEY_EXPIRED", Message: "no", Hint: "h"},
+			`"hint":"h","code":"KEY_EXPIRED"`, 0,
 		},
-		{&events.Refusal{Kind: events.Sealed, Message: "no", Hint: "h"}, `"hint":"h"`, time.Minute},
-		{&feed.Refusal{Message: "no", Hint: "h"}, `"hint":"h"`, 0},
 	} {
 		p, want := answerTo(t, c.err), `{"error":"no",`+c.members+`}`
 		if got := string(p.AppendTo(nil)); got != want || p.RetryAfter != c.wait {

@@ -1,10 +1,12 @@
-// Package refusal has the error with which the rules under internal/ decide against a request.
+// Package refusal has the error with which the services and the rules decide against a request.
 //
 // A refusal is not a fault of the node, and whoever sent the request may read all of it. Its kind
 // says what went wrong without naming a status; the HTTP layer has the table from kinds to statuses.
 package refusal
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"time"
 )
@@ -21,11 +23,16 @@ const (
 	Unprocessable                 // the request is well-formed, but contradicts an earlier one
 	TooMany                       // a budget is used up, and the same request may succeed after RetryAfter
 	NotHeld                       // a partial node cannot tell, but another node can
+
+	Unauthenticated // there is no valid session or API key
+	PaymentRequired // the operator requires a plan
+	Unconfirmed     // the action needs a fresh confirmation of who is logged in
 )
 
 // Error is a decision against a request.
 type Error struct {
 	Kind       Kind
+	Code       string        // the protocol's error code, or "" if it has none
 	Message    string        // what is wrong
 	Hint       string        // what to do about it
 	RetryAfter time.Duration // set for Unavailable and TooMany only
@@ -34,9 +41,23 @@ type Error struct {
 // Error returns the message without the hint.
 func (e *Error) Error() string { return e.Message }
 
-// New returns a refusal with a hint and a formatted message.
+// New returns a refusal with a hint and a formatted message. An empty hint stands for the advice to
+// correct the request.
 func New(kind Kind, hint, format string, args ...any) error {
+	hint = cmp.Or(hint, "correct the request, and send it again")
 	return &Error{Kind: kind, Message: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// Wait returns a refusal of the kind TooMany, whose hint says how long to wait.
+func Wait(wait time.Duration, message string) error {
+	hint := "try again in " + max(wait.Round(time.Second), time.Second).String()
+	return &Error{Kind: TooMany, Message: message, Hint: hint, RetryAfter: wait}
+}
+
+// Is reports whether err is, or wraps, a refusal of the kind.
+func Is(err error, kind Kind) bool {
+	refused, ok := errors.AsType[*Error](err)
+	return ok && refused.Kind == kind
 }
 
 // The refusals of a node that lacks the part which a request needs.

@@ -62,7 +62,7 @@ type Logs interface {
 
 // Directory answers from the parts of a node. Records, Logs and Now are required, and the other
 // fields are nil at a node that lacks them. It is safe for concurrent use. Its errors are a
-// *refusal.Error, a *withholding.Error, an *assertions.Refusal, and those of the store.
+// *refusal.Error, a *withholding.Error, and those of the store.
 type Directory struct {
 	Records Records
 	Logs    Logs

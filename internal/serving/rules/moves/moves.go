@@ -22,6 +22,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/withholding"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/services/issuers"
@@ -156,7 +157,7 @@ func (s *Service) repeatKeyRevocation(ctx context.Context, r *protocol.IssuerKey
 		return ignoreNotFound(err)
 	}
 	_, err = s.o.Hosted.RevokeKey(ctx, issuer.Party(), r.Fingerprint, r.CompromisedAt)
-	if _, refused := errors.AsType[*hosted.Refusal](err); refused { // the present ID never had that key
+	if _, refused := errors.AsType[*refusal.Error](err); refused { // the present ID never had that key
 		return nil
 	}
 	return err

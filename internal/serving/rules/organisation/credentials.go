@@ -10,7 +10,6 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/services/feed"
-	"mirnode/internal/serving/services/hosted"
 )
 
 // This file lists and ends the API keys and webhooks that a person created for an organisation. The
@@ -71,8 +70,7 @@ func (r *Rules) end(ctx context.Context, c client.Credential) error {
 
 // isGone reports whether a credential could not be ended because somebody else has just ended it.
 func isGone(err error) bool {
-	refused, ok := errors.AsType[*hosted.Refusal](err)
-	return ok && refused.Kind == hosted.NotFound || errors.Is(err, feed.ErrNoWebhook)
+	return refusal.Is(err, refusal.NotFound) || errors.Is(err, feed.ErrNoWebhook)
 }
 
 func (r *Rules) createdBy(ctx context.Context, organisation, account string) ([]client.Credential, error) {

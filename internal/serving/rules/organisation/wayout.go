@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/protocol"
 )
@@ -99,8 +100,7 @@ func (r *Rules) RemoveMember(
 		by: s,
 		lockOut: func() error {
 			err := r.Accounts.RemoveMember(s, organisation, account)
-			refused, ok := errors.AsType[*accounts.Refusal](err)
-			if ok && refused.Kind == accounts.NotFound && (leaves || r.mayChange(s, organisation, owners) == nil) {
+			if refusal.Is(err, refusal.NotFound) && (leaves || r.mayChange(s, organisation, owners) == nil) {
 				notMember = err
 				return nil
 			}

@@ -76,13 +76,10 @@ func (e *Exchange) answerUnknown(r *request) (answer, error) {
 	return answer{State: stateUnknown, Ended: ended}, err
 }
 
-var errNoLink = &accounts.Refusal{Kind: accounts.NotFound, Message: "there is no such link"}
+var errNoLink = refusal.New(refusal.NotFound, "", "there is no such link")
 
 // isUnknown reports whether an error means that a code or link does not exist.
-func isUnknown(err error) bool {
-	refused, ok := errors.AsType[*accounts.Refusal](err)
-	return ok && refused.Kind == accounts.NotFound
-}
+func isUnknown(err error) bool { return refusal.Is(err, refusal.NotFound) }
 
 func (e *Exchange) answer(ctx context.Context, r *request) (answer, error) {
 	switch r.Action {

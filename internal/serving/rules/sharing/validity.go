@@ -2,13 +2,12 @@ package sharing
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/services/events"
-	"mirnode/internal/serving/services/history"
 	"mirnode/internal/serving/services/issuers"
 	"mirnode/protocol"
 )
@@ -63,7 +62,7 @@ func (e *Exchange) verifyLink(ctx context.Context, shop *issuers.State, s *accou
 		return CauseLapsed
 	}
 	err = e.Queries.VerifyLink(ctx, link, shop.Record.Home)
-	if _, refused := errors.AsType[history.Refusal](err); refused {
+	if refusal.Is(err, refusal.Invalid) {
 		return CauseLapsed
 	}
 	if err != nil {

@@ -70,8 +70,8 @@ func (j *Judge) issuer(ctx context.Context, id string) (json.RawMessage, error) 
 
 // asRejection returns the rejection that an error stands for, or nil for a fault of the node.
 func asRejection(err error) *protocol.Error {
-	if refused, ok := errors.AsType[*assertions.Refusal](err); ok {
-		code := cmp.Or(refused.Code, protocol.InvalidSchema)
+	if refused, ok := errors.AsType[*refusal.Error](err); ok {
+		code := cmp.Or(protocol.Code(refused.Code), protocol.InvalidSchema)
 		return &protocol.Error{Code: code, Message: refused.Message, Hint: refused.Hint}
 	}
 	rejection, _ := errors.AsType[*protocol.Error](err)

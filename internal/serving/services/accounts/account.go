@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -45,7 +46,7 @@ func parseAddress(text string) (string, error) {
 	text = norm.NFC.String(strings.TrimSpace(text))
 	parsed, err := mail.ParseAddress(text)
 	if err != nil || parsed.Address != text || len(text) > maxAddress || strings.ContainsFunc(text, notPrintable) {
-		return "", refuse(Invalid, "write it like name@example.org", "this is not an email address")
+		return "", refusal.New(refusal.Invalid, "write it like name@example.org", "this is not an email address")
 	}
 	return text, nil
 }
@@ -76,7 +77,7 @@ func (a *Accounts) mayJoin(tx kv.Tx, email string) (bool, error) {
 func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
 	may, offer, err := a.admit(tx, l)
 	if err != nil || !may { // it could when its link was mailed
-		return nil, nil, cmp.Or[error](err, refuse(Forbidden, "ask the node's operator",
+		return nil, nil, cmp.Or[error](err, refusal.New(refusal.Forbidden, "ask the node's operator",
 			"this address is no longer allowed to sign up"))
 	}
 	asked, err := a.openInvitation(tx, l.Email)
@@ -111,14 +112,15 @@ func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
 	return id, owner, invitationsTable.remove(tx, key)
 }
 
-var errHasAccount = refuse(Invalid, "its owner can log in; if they cannot, run `mir admin account reset`",
+var errHasAccount = refusal.New(refusal.Invalid, "its owner can log in; if they cannot, run `mir admin account reset`",
 	"this address already has an account")
 
 // parseInvitee returns the address that the operator wants to invite, unless sign-up is closed.
 func (a *Accounts) parseInvitee(text string) (string, error) {
 	email, err := parseAddress(text)
 	if err == nil && a.o.Signup == SignupClosed {
-		return "", refuse(Forbidden, "set accounts.signup to invited", "this node does not allow new accounts")
+		return "", refusal.New(refusal.Forbidden, "set accounts.signup to invited",
+			"this node does not allow new accounts")
 	}
 	return email, err
 }
@@ -164,7 +166,7 @@ func (a *Accounts) WithdrawInvitation(email string) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		key := a.keys.addressKey(strings.TrimSpace(email))
 		if i, err := invitationsTable.get(a.keys, tx, key); err != nil || i == nil {
-			return errors.Join(err, refuse(NotFound, "`mir admin account invitations` lists them",
+			return errors.Join(err, refusal.New(refusal.NotFound, "`mir admin account invitations` lists them",
 				"this address has not been invited"))
 		}
 		return errors.Join(a.forgetInvitation(tx, key), a.removeInvitationLinks(tx, strings.TrimSpace(email)))

@@ -31,7 +31,7 @@
 //
 // # API
 //
-// [Open] returns [Accounts], which is safe for concurrent use. A [*Refusal] is the node's answer to a
+// [Open] returns [Accounts], which is safe for concurrent use. A refusal is the node's answer to a
 // caller; other errors are faults.
 package accounts
 

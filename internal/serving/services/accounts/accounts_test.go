@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -113,8 +114,8 @@ func (n *node) logsIn(email, nonce, userAgent string) *accounts.Session {
 	return s
 }
 
-func isRefused(err error, kind accounts.Kind) bool {
-	var r *accounts.Refusal
+func isRefused(err error, kind refusal.Kind) bool {
+	var r *refusal.Error
 	return errors.As(err, &r) && r.Kind == kind
 }
 
@@ -127,39 +128,45 @@ func TestLinks(t *testing.T) {
 		before    func(n *node, token string)
 		nonce     string
 		userAgent string
-		refused   accounts.Kind // 0: it logs in
+		refused   refusal.Kind // 0: it logs in
 		event     accounts.EventKind
 		mailed    string // a part of the mail to the owner; "": none
 	}{
 		{name: "at once", nonce: mine, userAgent: firefox, event: accounts.EventLogIn},
 		{name: "after an update of the browser", nonce: mine, userAgent: newFirefox, event: accounts.EventLogIn},
 		{name: "just in time", before: func(n *node, _ string) { n.wait(accounts.LinkLifetime - time.Second) }, nonce: mine, userAgent: firefox, event: accounts.EventLogIn},
-		{name: "expired", before: func(n *node, _ string) { n.wait(accounts.LinkLifetime) }, nonce: mine, userAgent: firefox, refused: accounts.NotFound, event: accounts.EventLogIn},
-		{name: "in another browser", nonce: other, userAgent: firefox, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "belongs to another browser"},
-		{name: "without a cookie", userAgent: firefox, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "belongs to another browser"},
-		{name: "on another device", nonce: mine, userAgent: phone, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "at node.test in Safari on iOS, but the link belongs to another device"},
+		{name: "expired", before: func(n *node, _ string) { n.wait(accounts.LinkLifetime) }, nonce: mine,
+			userAgent: firefox, refused: refusal.NotFound, event: accounts.EventLogIn},
+		{name: "in another browser", nonce: other, userAgent: firefox, refused: refusal.Forbidden,
+			event: accounts.EventIntercepted, mailed: "belongs to another browser"},
+		{name: "without a cookie", userAgent: firefox, refused: refusal.Forbidden, event: accounts.EventIntercepted,
+			mailed: "belongs to another browser"},
+		{name: "on another device", nonce: mine, userAgent: phone, refused: refusal.Forbidden,
+			event:  accounts.EventIntercepted,
+			mailed: "at node.test in Safari on iOS, but the link belongs to another device"},
 		{name: "a second time", before: func(n *node, token string) {
 			if _, err := n.UseLink(token, mine, accounts.DeviceOf(firefox)); err != nil {
 				n.t.Error(err)
 			}
-		}, nonce: mine, userAgent: firefox, refused: accounts.NotFound, event: accounts.EventLogIn},
+		}, nonce: mine, userAgent: firefox, refused: refusal.NotFound, event: accounts.EventLogIn},
 		{name: "after it was used elsewhere", before: func(n *node, token string) {
-			if _, err := n.UseLink(token, other, accounts.DeviceOf(phone)); !isRefused(err, accounts.Forbidden) {
+			if _, err := n.UseLink(token, other, accounts.DeviceOf(phone)); !isRefused(err, refusal.Forbidden) {
 				n.t.Error(err)
 			}
 			<-n.mail
-		}, nonce: mine, userAgent: firefox, refused: accounts.NotFound, event: accounts.EventIntercepted},
+		}, nonce: mine, userAgent: firefox, refused: refusal.NotFound, event: accounts.EventIntercepted},
 		{name: "elsewhere twice, which its owner is told once", before: func(n *node, token string) {
-			if _, err := n.UseLink(token, other, accounts.DeviceOf(phone)); !isRefused(err, accounts.Forbidden) {
+			if _, err := n.UseLink(token, other, accounts.DeviceOf(phone)); !isRefused(err, refusal.Forbidden) {
 				n.t.Error(err)
 			}
 			<-n.mail
-		}, nonce: other, userAgent: phone, refused: accounts.Forbidden, event: accounts.EventIntercepted},
+		}, nonce: other, userAgent: phone, refused: refusal.Forbidden, event: accounts.EventIntercepted},
 		{name: "replayed elsewhere", before: func(n *node, token string) {
 			if _, err := n.UseLink(token, mine, accounts.DeviceOf(firefox)); err != nil {
 				n.t.Error(err)
 			}
-		}, nonce: other, userAgent: phone, refused: accounts.Forbidden, event: accounts.EventIntercepted, mailed: "another device"},
+		}, nonce: other, userAgent: phone, refused: refusal.Forbidden, event: accounts.EventIntercepted,
+			mailed: "another device"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n := open(t, accounts.SignupOpen)
@@ -216,7 +223,7 @@ func TestAddresses(t *testing.T) {
 	}
 	for _, none := range []string{"an\u200bna@example.org", "anna@example.org, ben@example.org", "Anna <anna@example.org>", "@example.org", ""} {
 		err := n.RequestLink(accounts.LinkRequest{Email: none, Nonce: accounts.NewNonce()})
-		if !isRefused(err, accounts.Invalid) {
+		if !isRefused(err, refusal.Invalid) {
 			t.Errorf("%q: RequestLink() = %v, want it refused as invalid", none, err)
 		}
 	}
@@ -241,7 +248,7 @@ func TestWhoMaySignUp(t *testing.T) {
 		nonce := accounts.NewNonce()
 		for _, email := range []string{"ben@example.org", "nobody"} {
 			err := n.RequestLink(accounts.LinkRequest{Email: email, Nonce: nonce, Device: accounts.DeviceOf(firefox)})
-			if email == "nobody" != isRefused(err, accounts.Invalid) {
+			if email == "nobody" != isRefused(err, refusal.Invalid) {
 				t.Errorf("%s: RequestLink() = %v, want only a malformed address refused as invalid", email, err)
 			}
 		}
@@ -355,7 +362,7 @@ func TestWithdrawnInvitationEndsItsLink(t *testing.T) {
 	if err := errors.Join(err, n.WithdrawInvitation("ben@example.org")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.UseLink(token, nonce, accounts.DeviceOf(firefox)); !isRefused(err, accounts.Forbidden) {
+	if _, err := n.UseLink(token, nonce, accounts.DeviceOf(firefox)); !isRefused(err, refusal.Forbidden) {
 		t.Error(err)
 	}
 }

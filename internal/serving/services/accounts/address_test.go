@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -29,14 +30,14 @@ func TestInternationalDomains(t *testing.T) {
 		n.succeeds(err)
 		n.invites(anna, shop.ID, "ben"+form, accounts.RoleMember)
 		n.succeeds(n.AnswerInvitation(n.person("ben"+other), shop.ID, true))
-		if err := n.InviteMember(anna, shop.ID, "ben"+form, accounts.RoleMember); !isRefused(err, accounts.Invalid) {
+		if err := n.InviteMember(anna, shop.ID, "ben"+form, accounts.RoleMember); !isRefused(err, refusal.Invalid) {
 			t.Errorf("inviting a member again: %v", err)
 		}
 		n.invites(anna, shop.ID, "cleo"+form, accounts.RoleMember)
 		n.succeeds(n.Uninvite(anna, shop.ID, "cleo"+other))
 		_, _, err = n.Remove("ben" + form)
 		n.succeeds(err)
-		if _, err := n.Find("ben" + other); !isRefused(err, accounts.NotFound) {
+		if _, err := n.Find("ben" + other); !isRefused(err, refusal.NotFound) {
 			t.Errorf("a deleted account: %v", err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -78,7 +79,7 @@ const (
 func (a *Accounts) AskAsClient(name string, scopes []Scope) (*ClientCodes, error) {
 	name = strings.TrimSpace(name)
 	if name == "" || utf8.RuneCountInString(name) > maxClientName {
-		return nil, refuse(Invalid, `use a name such as "mir on a laptop"`,
+		return nil, refusal.New(refusal.Invalid, `use a name such as "mir on a laptop"`,
 			"a program needs a name of at most %d characters",
 			maxClientName)
 	}
@@ -87,7 +88,7 @@ func (a *Accounts) AskAsClient(name string, scopes []Scope) (*ClientCodes, error
 	}
 	for _, s := range scopes {
 		if !slices.Contains(Scopes, s) {
-			return nil, refuse(Invalid, "", "there is no scope %q", s)
+			return nil, refusal.New(refusal.Invalid, "", "there is no scope %q", s)
 		}
 	}
 	if len(scopes) == 0 {
@@ -144,12 +145,13 @@ func (a *Accounts) findClient(s *Session, code string) (*client, error) {
 	now := a.o.Now()
 	wrong, _ := a.wrongCodes.get(string(s.account), now)
 	if wrong >= maxWrongCodes {
-		return nil, &Refusal{Kind: TooMany, Message: "too many wrong codes", RetryAfter: ClientLifetime}
+		return nil, refusal.Wait(ClientLifetime, "too many wrong codes")
 	}
 	c, ok := a.codes.get(readCode(code), now)
 	if !ok {
 		a.wrongCodes.put(string(s.account), wrong+1, now.Add(ClientLifetime))
-		return nil, refuse(NotFound, "check the code that the program shows; a code expires after ten minutes",
+		return nil, refusal.New(refusal.NotFound,
+			"check the code that the program shows; a code expires after ten minutes",
 			"no program is waiting with this code")
 	}
 	return c, nil
@@ -167,7 +169,7 @@ func (a *Accounts) DecideClient(s *Session, code string, allow bool) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, ok := a.codes.take(c.code, a.o.Now()); !ok {
-		return refuse(NotFound, "ask the program for a new code", "this code has already been used")
+		return refusal.New(refusal.NotFound, "ask the program for a new code", "this code has already been used")
 	}
 	if c.denied = !allow; c.denied {
 		return nil

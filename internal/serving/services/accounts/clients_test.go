@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -30,7 +31,7 @@ func TestPrograms(t *testing.T) {
 	if err := n.DecideClient(s, typed, true); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.DecideClient(s, typed, true); !isRefused(err, accounts.NotFound) {
+	if err := n.DecideClient(s, typed, true); !isRefused(err, refusal.NotFound) {
 		t.Errorf("a second time: %v", err)
 	}
 	token, _ := n.ClientToken(codes.Device)
@@ -41,10 +42,10 @@ func TestPrograms(t *testing.T) {
 	if _, state := n.ClientToken(codes.Device); state != accounts.ClientExpired {
 		t.Errorf("the token can be fetched twice: %s", state)
 	}
-	if _, err := n.Session(strings.TrimPrefix(token, "mir_session_")); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := n.Session(strings.TrimPrefix(token, "mir_session_")); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("a program's token as a cookie: %v", err)
 	}
-	if err := n.Confirmed(program); !isRefused(err, accounts.Unconfirmed) {
+	if err := n.Confirmed(program); !isRefused(err, refusal.Unconfirmed) {
 		t.Errorf("a program does sensitive things: %v", err)
 	}
 
@@ -67,17 +68,17 @@ func TestPrograms(t *testing.T) {
 		t.Errorf("late: %s", state)
 	}
 	var wrong error
-	for guesses := 0; !isRefused(wrong, accounts.TooMany); guesses++ {
+	for guesses := 0; !isRefused(wrong, refusal.TooMany); guesses++ {
 		if _, wrong = n.ClientOf(s, "BBBB-BBBB"); guesses > 10 {
 			t.Fatal("guessing goes on: ", wrong)
 		}
 	}
 	for _, name := range []string{"", strings.Repeat("x", 81), "a\x1b[31mb", "a\nb"} {
-		if _, err := n.AskAsClient(name, nil); !isRefused(err, accounts.Invalid) {
+		if _, err := n.AskAsClient(name, nil); !isRefused(err, refusal.Invalid) {
 			t.Errorf("%q: AskAsClient() = %v, want it refused as invalid", name, err)
 		}
 	}
-	if _, err := n.AskAsClient("x", []accounts.Scope{"everything"}); !isRefused(err, accounts.Invalid) {
+	if _, err := n.AskAsClient("x", []accounts.Scope{"everything"}); !isRefused(err, refusal.Invalid) {
 		t.Error(err)
 	}
 }

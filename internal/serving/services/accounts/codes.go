@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -88,13 +89,13 @@ func (a *Accounts) forgetCodes(tx kv.Tx) error {
 }
 
 // errWrongCode does not give the cause, which would reveal whether the address can log in here.
-var errWrongCode = refuse(NotFound,
+var errWrongCode = refusal.New(refusal.NotFound,
 	"use the code in the newest email; after five wrong codes, use the link or wait an hour",
 	"this code is wrong, or no longer works")
 
 // UseCode logs in or signs up with the code that [Accounts.RequestLink] has mailed to an address for
 // the same nonce and device. The session is limited: see [Session.Limited]. A wrong code leaves the
-// link intact. The error is a [*Refusal] of kind Invalid or NotFound if the code is not accepted.
+// link intact. The error is a refusal of kind Invalid or NotFound if the code is not accepted.
 func (a *Accounts) UseCode(email, typed, nonce string, d Device) (*Session, error) {
 	email, err := parseAddress(email)
 	if err != nil {
@@ -102,7 +103,7 @@ func (a *Accounts) UseCode(email, typed, nonce string, d Device) (*Session, erro
 	}
 	code := normalCode(typed)
 	if !codeForm.MatchString(code) {
-		return nil, refuse(Invalid, "copy it from the email", "the code must have eight digits")
+		return nil, refusal.New(refusal.Invalid, "copy it from the email", "the code must have eight digits")
 	}
 	var opened *Session
 	err = a.db.Update(func(tx kv.Tx) error {
@@ -147,8 +148,8 @@ func (a *Accounts) tryCode(tx kv.Tx, address []byte, code, nonce string) ([]byte
 	return nil, codesTable.put(a.keys, tx, address, codes)
 }
 
-// ErrLimited is the [*Refusal] of an action that a limited session may not take.
-var ErrLimited error = refuse(Unconfirmed, "confirm with a passkey, or with a link sent by email",
+// ErrLimited is the refusal of an action that a limited session may not take.
+var ErrLimited error = refusal.New(refusal.Unconfirmed, "confirm with a passkey, or with a link sent by email",
 	"you logged in with a code, which only lets you see and share your history")
 
 // Limited reports whether a code opened the session, and no link or passkey has confirmed it since.

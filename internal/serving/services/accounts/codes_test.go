@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -67,7 +68,7 @@ func TestCodeEndsWithItsLink(t *testing.T) {
 			n := open(t, accounts.SignupOpen)
 			mail := n.asksForCode(accounts.NewNonce())
 			spoil(n, &mail)
-			if _, err := n.entersCode(mail); !isRefused(err, accounts.NotFound) {
+			if _, err := n.entersCode(mail); !isRefused(err, refusal.NotFound) {
 				t.Errorf("UseCode = %v, want a refusal of kind NotFound", err)
 			}
 		})
@@ -81,7 +82,7 @@ func TestWrongCodesCountAcrossRequestsAndRestarts(t *testing.T) {
 		mail = n.asksForCode(accounts.NewNonce())
 		guess := mail
 		guess.code = string(mail.code[0]^1) + mail.code[1:]
-		if _, err := n.entersCode(guess); !isRefused(err, accounts.NotFound) {
+		if _, err := n.entersCode(guess); !isRefused(err, refusal.NotFound) {
 			t.Fatalf("UseCode with a wrong code = %v, want a refusal of kind NotFound", err)
 		}
 		if err := n.Close(); err != nil {
@@ -89,7 +90,7 @@ func TestWrongCodesCountAcrossRequestsAndRestarts(t *testing.T) {
 		}
 		n.start(accounts.SignupOpen)
 	}
-	if _, err := n.entersCode(mail); !isRefused(err, accounts.NotFound) {
+	if _, err := n.entersCode(mail); !isRefused(err, refusal.NotFound) {
 		t.Errorf("UseCode with the right code after five wrong ones = %v, want a refusal", err)
 	}
 	if _, err := n.UseLink(mail.token, mail.nonce, accounts.DeviceOf(phone)); err != nil {

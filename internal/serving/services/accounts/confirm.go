@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -45,7 +46,7 @@ func (a *Accounts) fresh(s *Session) error {
 		}
 	}
 	if a.o.Now().Sub(s.Confirmed) >= FreshLifetime {
-		return refuse(Unconfirmed, "confirm with a passkey, or with a link sent by email",
+		return refusal.New(refusal.Unconfirmed, "confirm with a passkey, or with a link sent by email",
 			"you need to confirm your identity again to do this")
 	}
 	return nil
@@ -82,16 +83,16 @@ func (a *Accounts) confirmedToShare(s *Session) error {
 		return errUnfinishedReset
 	}
 	if who.hasPasskey(a.o.Now()) {
-		return refuse(Unconfirmed,
-			"confirm with a passkey; if you have lost it, "+askForReset+
-				", or stay logged in for a week and then confirm with a link",
+		return refusal.New(refusal.Unconfirmed,
+			"confirm with a passkey; if you have lost it, "+askForReset+", "+
+				"or stay logged in for a week and then confirm with a link",
 			"this account has a passkey, so a link is not enough for this")
 	}
 	intercepted, err := a.Interceptions(s)
 	if err != nil || len(intercepted) == 0 {
 		return err
 	}
-	return refuse(Unconfirmed, "add a passkey, and confirm with it",
+	return refusal.New(refusal.Unconfirmed, "add a passkey, and confirm with it",
 		"a link for this account was opened elsewhere, so a link is not enough for this")
 }
 

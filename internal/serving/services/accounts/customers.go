@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -49,6 +50,6 @@ func (a *Accounts) refuseCustomer(tx kv.Tx, id []byte) error {
 	if customer, err := a.isCustomer(tx, id); err != nil || !customer {
 		return err
 	}
-	return refuse(Forbidden, "ask the node's operator to invite your email address",
+	return refusal.New(refusal.Forbidden, "ask the node's operator to invite your email address",
 		"this account was created with a platform's link code, so it cannot create organisations or issuers")
 }

@@ -3,6 +3,7 @@ package accounts_test
 import (
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -24,10 +25,10 @@ func TestACodeAdmitsOneCustomer(t *testing.T) {
 	if err != nil {
 		t.Fatalf("the first sign-up with a code = %v, want a session", err)
 	}
-	if _, err := n.UseLink(tokens[1], nonce, device); !isRefused(err, accounts.Forbidden) {
+	if _, err := n.UseLink(tokens[1], nonce, device); !isRefused(err, refusal.Forbidden) {
 		t.Errorf("the second sign-up with the code = %v, want a refusal", err)
 	}
-	if _, err := n.NewOrganisation(anna, "Mine"); !isRefused(err, accounts.Forbidden) {
+	if _, err := n.NewOrganisation(anna, "Mine"); !isRefused(err, refusal.Forbidden) {
 		t.Errorf("a customer's NewOrganisation = %v, want a refusal", err)
 	}
 	if _, err := n.Invite(anna.Email); err != nil {

@@ -3,11 +3,12 @@ package accounts
 import (
 	"cmp"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
 
-// MayDelete returns the [*Refusal] that [Accounts.Delete] would return now, or nil. It changes nothing.
+// MayDelete returns the refusal that [Accounts.Delete] would return now, or nil. It changes nothing.
 // Call it before any step of a deletion that cannot be undone.
 func (a *Accounts) MayDelete(s *Session) error {
 	if err := a.confirmedForAccount(s); err != nil {
@@ -32,6 +33,6 @@ func (a *Accounts) MayDelete(s *Session) error {
 }
 
 func refuseOnlyOwner(o *organisation) error {
-	return refuse(Forbidden, errLastOwner.Hint, "the account is the only owner of the organisation %s",
+	return refusal.New(refusal.Forbidden, lastOwnerHint, "the account is the only owner of the organisation %s",
 		untrusted.Name(o.Name))
 }

@@ -3,6 +3,7 @@ package accounts_test
 import (
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -22,7 +23,7 @@ func TestNamesRefuseInvisibleCharacters(t *testing.T) {
 			"a new organisation": created, "renaming": n.RenameOrganisation(anna, shop.ID, name), "a passkey": added,
 			"a program": asked,
 		} {
-			if refused && !isRefused(err, accounts.Invalid) || !refused && err != nil {
+			if refused && !isRefused(err, refusal.Invalid) || !refused && err != nil {
 				t.Errorf("%s with the name %+q: %v", what, name, err)
 			}
 		}

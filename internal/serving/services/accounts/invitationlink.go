@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -14,12 +15,13 @@ import (
 // invitationLinkLifetime is how long such a link works.
 const invitationLinkLifetime = time.Hour
 
-var errInvitationSpent = refuse(NotFound, "if you have no account yet, ask the node's operator for a new link",
+var errInvitationSpent = refusal.New(refusal.NotFound,
+	"if you have no account yet, ask the node's operator for a new link",
 	"this invitation link is incomplete, has expired or has already been used")
 
 // InviteByLink invites an address as [Accounts.Invite] does, and returns a secret URL that creates its
 // account. The URL works once, within an hour, and replaces any earlier one for the address. The error
-// is a [*Refusal] if the address is invalid or has an account, or if sign-up is closed.
+// is a refusal if the address is invalid or has an account, or if sign-up is closed.
 func (a *Accounts) InviteByLink(email string) (url string, until time.Time, _ error) {
 	email, err := a.parseInvitee(email)
 	if err != nil {
@@ -46,7 +48,7 @@ func (a *Accounts) InviteByLink(email string) (url string, until time.Time, _ er
 }
 
 // InvitedAddress returns the address whose account [Accounts.UseLink] would create with the token of
-// an invitation link. It does not use up the link. The error is a [*Refusal] if the link does not work.
+// an invitation link. It does not use up the link. The error is a refusal if the link does not work.
 func (a *Accounts) InvitedAddress(token string) (email string, _ error) {
 	err := a.db.View(func(tx kv.Tx) error {
 		l, err := a.invitationLink(tx, hashOf(decode(pastedToken(token), secretBytes)))

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -43,7 +44,7 @@ func TestInvitationLinks(t *testing.T) {
 				t.Errorf("InvitedAddress = %q, %v; want the address: %t", email, err, c.works)
 			}
 			s, err := n.UseLink(token, "", accounts.DeviceOf(phone))
-			if (s != nil) != c.works || isRefused(err, accounts.NotFound) == c.works {
+			if (s != nil) != c.works || isRefused(err, refusal.NotFound) == c.works {
 				t.Errorf("UseLink = %+v, %v; want a session: %t", s, err, c.works)
 			}
 		})
@@ -53,11 +54,11 @@ func TestInvitationLinks(t *testing.T) {
 func TestAnExistingAccountGetsNoInvitationLink(t *testing.T) {
 	n := open(t, accounts.SignupOpen)
 	n.logsIn(invitee, accounts.NewNonce(), firefox)
-	if url, _, err := n.InviteByLink(strings.ToUpper(invitee)); url != "" || !isRefused(err, accounts.Invalid) {
+	if url, _, err := n.InviteByLink(strings.ToUpper(invitee)); url != "" || !isRefused(err, refusal.Invalid) {
 		t.Errorf("InviteByLink = %q, %v; want a refusal", url, err)
 	}
 	emailed := n.asks("ben@news.example", accounts.NewNonce(), firefox)
-	if email, err := n.InvitedAddress(emailed); !isRefused(err, accounts.NotFound) {
+	if email, err := n.InvitedAddress(emailed); !isRefused(err, refusal.NotFound) {
 		t.Errorf("InvitedAddress of an emailed link = %q, %v; want a refusal", email, err)
 	}
 }
@@ -82,7 +83,7 @@ func TestAccountsWithoutMail(t *testing.T) {
 		"RequestConfirmation": n.RequestConfirmation(s, accounts.NewNonce(), accounts.DeviceOf(phone)),
 		"SendTestMail":        n.SendTestMail(t.Context(), invitee),
 	} {
-		if !isRefused(err, accounts.Forbidden) {
+		if !isRefused(err, refusal.Forbidden) {
 			t.Errorf("%s returned %v, want a refusal", call, err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -50,7 +51,7 @@ func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 		return err
 	}
 	if !slices.Contains(roles, role) {
-		return refuse(Invalid, "name owner, admin or member", "there is no role %q", string(role))
+		return refusal.New(refusal.Invalid, "name owner, admin or member", "there is no role %q", string(role))
 	}
 	if err := a.Confirmed(s); err != nil {
 		return err
@@ -69,13 +70,14 @@ func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 			return err
 		}
 		if o.member(known) >= 0 {
-			return refuse(Invalid, "change the role there", "this person is already a member")
+			return refusal.New(refusal.Invalid, "change the role there", "this person is already a member")
 		}
 		now := a.o.Now().UTC()
 		o.Invited = slices.DeleteFunc(o.Invited, func(i invitedTo) bool { return !now.Before(i.Expires) })
 		o.Invited = slices.DeleteFunc(o.Invited, sentTo(email))
 		if len(o.Members)+len(o.Invited) >= MaxMembers {
-			return refuse(Invalid, "remove somebody first", "an organisation has at most %d members", MaxMembers)
+			return refusal.New(refusal.Invalid, "remove somebody first",
+				"an organisation has at most %d members", MaxMembers)
 		}
 		name = o.Name
 		o.Invited = append(o.Invited, invitedTo{email, role, now.Add(InvitationLifetime), s.account})
@@ -150,7 +152,8 @@ func (a *Accounts) Uninvite(s *Session, id, email string) error {
 			return err
 		}
 		if o.invitation(email, a.o.Now()) < 0 {
-			return refuse(NotFound, "GET /orgs/{orgId} lists the invitations", "this address has not been invited")
+			return refusal.New(refusal.NotFound, "GET /orgs/{orgId} lists the invitations",
+				"this address has not been invited")
 		}
 		return errors.Join(a.cancelInvitations(tx, raw, o, sentTo(email)), organisationsTable.put(a.keys, tx, raw, o))
 	})
@@ -173,7 +176,8 @@ func (a *Accounts) AnswerInvitation(s *Session, id string, accept bool) error {
 			return nil // it was accepted a moment ago
 		}
 		if at < 0 {
-			return refuse(NotFound, "GET /orgs lists your invitations", "you have no invitation to this organisation")
+			return refusal.New(refusal.NotFound, "GET /orgs lists your invitations",
+				"you have no invitation to this organisation")
 		}
 		if err := a.refuseSold(tx, s, raw); err != nil {
 			return err

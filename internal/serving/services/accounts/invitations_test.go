@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -104,7 +105,7 @@ func TestInvitationsEndWithTheirSender(t *testing.T) {
 			}
 
 			n.succeeds(end(n, shop.ID, anna, eve))
-			if err := n.AnswerInvitation(again, shop.ID, true); !isRefused(err, accounts.NotFound) {
+			if err := n.AnswerInvitation(again, shop.ID, true); !isRefused(err, refusal.NotFound) {
 				t.Errorf("accepting her invitation: %v", err)
 			}
 			if got := n.invited(anna, shop.ID); got != "ben@example.org" {

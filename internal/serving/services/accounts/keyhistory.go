@@ -49,7 +49,7 @@ func (a *Accounts) ChangeKeyHistory(
 	return before, err
 }
 
-// BeginSetUp notes that a session has just created an issuer. A session that has ended gets a [*Refusal].
+// BeginSetUp notes that a session has just created an issuer. A session that has ended gets a refusal.
 func (a *Accounts) BeginSetUp(s *Session, issuer string) error {
 	return a.changeSession(s, func(stored *session) {
 		if stored.Founded == nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore"
 	"mirnode/store/kv"
 )
@@ -178,7 +179,7 @@ func (a *Accounts) KeyNotes(organisation, issuer string) (notes []KeyNote, _ err
 func (a *Accounts) OwnKeyNotes(s *Session) ([]KeyNote, error) { return a.KeyNotesOf(s.Account) }
 
 // KeyNotesOf returns the notes on the keys that the account with an ID owns, in any organisation. The
-// error is a [*Refusal] for a malformed ID.
+// error is a refusal for a malformed ID.
 func (a *Accounts) KeyNotesOf(account string) (notes []KeyNote, _ error) {
 	id, err := readAccountID(account)
 	if err != nil {
@@ -206,7 +207,7 @@ type KeyChange struct {
 }
 
 // NoteKey changes or creates the note on a key. by is the session that asks, or nil for an API key. The
-// error is a [*Refusal] for an invalid label, and for an owner who is not a member.
+// error is a refusal for an invalid label, and for an owner who is not a member.
 func (a *Accounts) NoteKey(by *Session, organisation, issuer, fingerprint string, change KeyChange) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		id := readOrganisationID(organisation)
@@ -252,7 +253,7 @@ func (n *KeyNote) apply(change KeyChange, by *Session, o *organisation) error {
 
 // RequestKey stores a member's request, and mails the organisation's admins and owners about it. The
 // session must have been confirmed lately. Repeating a request changes nothing. The error is a
-// [*Refusal] for an invalid label, for one request too many, and for somebody else's key.
+// refusal for an invalid label, for one request too many, and for somebody else's key.
 func (a *Accounts) RequestKey(s *Session, organisation, issuer, fingerprint, label string, key KeyRequest) error {
 	if err := a.Confirmed(s); err != nil {
 		return err
@@ -273,11 +274,12 @@ func (a *Accounts) RequestKey(s *Session, organisation, issuer, fingerprint, lab
 		if earlier := findNote(all, issuer, fingerprint); earlier != nil && earlier.Owner == s.Account {
 			return nil
 		} else if earlier != nil {
-			return refuse(Invalid, "create a key of your own", "a colleague has already asked for this key")
+			return refusal.New(refusal.Invalid, "create a key of your own",
+				"a colleague has already asked for this key")
 		}
 		waiting := slices.DeleteFunc(all, func(n *KeyNote) bool { return n.Request == nil || n.Owner != s.Account })
 		if len(waiting) >= MaxKeyRequests {
-			return refuse(Invalid, "withdraw one of them, or ask an admin to decide",
+			return refusal.New(refusal.Invalid, "withdraw one of them, or ask an admin to decide",
 				"%d of your keys are already waiting for approval", len(waiting))
 		}
 		n := &KeyNote{Organisation: organisation, Issuer: issuer, Fingerprint: fingerprint, Request: &key}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -32,7 +33,7 @@ func TestARestoreUndoesNoLoss(t *testing.T) {
 			}
 			restore(whole)
 
-			if _, err := r.Session(laptop.Token); !isRefused(err, accounts.Unauthenticated) {
+			if _, err := r.Session(laptop.Token); !isRefused(err, refusal.Unauthenticated) {
 				t.Errorf("the lost session is back: %v", err)
 			}
 			notes, err := r.KeyNotes(team, "issuer")

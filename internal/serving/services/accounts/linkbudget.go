@@ -7,6 +7,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"mirnode/internal/base/recent"
+	"mirnode/internal/base/refusal"
 )
 
 // Mail to an address is counted in separate pools, so that nobody can use up another kind of mail than
@@ -68,21 +69,21 @@ func (a *Accounts) spendMail(email string, p pool, requester string) error {
 	share, whole := b.current(shareKey, now), b.current(wholeKey, now)
 	switch {
 	case share.count >= linksPerRequester:
-		return &Refusal{
-			Kind: TooMany, RetryAfter: share.ends.Sub(now),
+		return &refusal.Error{
+			Kind: refusal.TooMany, RetryAfter: share.ends.Sub(now),
 			Message: "you have asked for too many " + p.mails + " for this address",
 			Hint:    "look in the inbox and the spam folder, or try again in 15 minutes",
 		}
 	case whole.count >= linksPerPool:
-		refusal := &Refusal{
-			Kind: TooMany, RetryAfter: whole.ends.Sub(now),
+		refused := &refusal.Error{
+			Kind: refusal.TooMany, RetryAfter: whole.ends.Sub(now),
 			Message: "too many " + p.mails + " have been requested for this address",
 			Hint:    "try again in 15 minutes",
 		}
 		if p == publicPool {
-			refusal.Hint = "use a passkey or a browser in which you have logged in before, or " + refusal.Hint
+			refused.Hint = "use a passkey or a browser in which you have logged in before, or " + refused.Hint
 		}
-		return refusal
+		return refused
 	}
 	share.count++
 	whole.count++

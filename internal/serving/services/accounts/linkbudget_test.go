@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -17,7 +18,7 @@ func (n *node) linksFor(email string, requester byte, mark string) (accepted int
 		})
 		if err == nil {
 			accepted++
-		} else if !isRefused(err, accounts.TooMany) {
+		} else if !isRefused(err, refusal.TooMany) {
 			n.t.Fatal(err)
 		}
 	}
@@ -67,7 +68,7 @@ func TestStrangersCannotLockAnybodyOut(t *testing.T) {
 		}
 		for i := range 6 {
 			err := n.RequestConfirmation(s, nonce, accounts.DeviceOf(firefox))
-			if i < 5 && err != nil || i == 5 && !isRefused(err, accounts.TooMany) {
+			if i < 5 && err != nil || i == 5 && !isRefused(err, refusal.TooMany) {
 				t.Errorf("%s, confirmation %d: %v", s.Device, i+1, err)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -59,7 +60,7 @@ func (a *Accounts) RequestLink(r LinkRequest) error {
 		return err
 	}
 	if decode(r.Nonce, secretBytes) == nil {
-		return refuse(Invalid, "allow cookies for this site", "the browser sent no nonce")
+		return refusal.New(refusal.Invalid, "allow cookies for this site", "the browser sent no nonce")
 	}
 	if err := a.spendLink(email, r); err != nil {
 		return err
@@ -168,7 +169,7 @@ func (a *Accounts) removeLinks(tx kv.Tx, which func(*link) bool) error {
 	return errors.Join(err, a.forgetInvitations(tx))
 }
 
-var errSpent = refuse(NotFound, "ask for a new link",
+var errSpent = refusal.New(refusal.NotFound, "ask for a new link",
 	"this link has already been used, or is more than ten minutes old")
 
 // UseLink logs in, signs up or confirms, by a link's token. A link that is used in another browser or
@@ -176,7 +177,7 @@ var errSpent = refuse(NotFound, "ask for a new link",
 func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 	secret := decode(pastedToken(token), secretBytes)
 	if secret == nil {
-		return nil, refuse(Invalid, "copy the whole link from the email", "the link is incomplete")
+		return nil, refusal.New(refusal.Invalid, "copy the whole link from the email", "the link is incomplete")
 	}
 	var opened *Session
 	var refused error // what happened to the link is kept also then
@@ -198,7 +199,7 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 			return err
 		}
 		if why := a.elsewhere(l, nonce, d); why != "" {
-			refused = refuse(Forbidden, "the link no longer works, so ask for a new one here",
+			refused = refusal.New(refusal.Forbidden, "the link no longer works, so ask for a new one here",
 				"this link belongs to %s",
 				why)
 			if !l.Refused {

@@ -66,7 +66,7 @@ func (a *Accounts) amend(tx kv.Tx, s *Subject, change func(*Subject)) error {
 
 // CarrySubject stores a link that has followed its partner to this node, and has the partner told.
 // former is the link in the person's account if that is here too, and otherwise nil. A link is carried
-// only once, so a [*Refusal] of kind NotFound means that it has ended here, or has been replaced.
+// only once, so a refusal of kind NotFound means that it has ended here, or has been replaced.
 func (a *Accounts) CarrySubject(s Subject, former *Subject) error {
 	name := sha256.Sum256([]byte(s.Issuer + " " + s.ID))
 	return a.updateLinks(func(tx kv.Tx) error {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/language"
 )
 
@@ -21,7 +22,8 @@ type Mailer interface {
 // links, and sends no invitations or security alerts.
 func (a *Accounts) SendsMail() bool { return a.o.Mailer != nil }
 
-var errNoMail = refuse(Forbidden, "use a passkey, or ask the server's operator for help", "this server does not send email")
+var errNoMail = refusal.New(refusal.Forbidden, "use a passkey, or ask the server's operator for help",
+	"this server does not send email")
 
 // linkMail has the link in a line of its own, so that every program makes it one.
 func (a *Accounts) linkMail(l *link, token, code string, r LinkRequest) (*Mail, error) {
@@ -74,11 +76,11 @@ your mailbox, and add a passkey to your account.
 }
 
 // SendTestMail sends a test mail to an address and waits for the mail server's answer. It makes a single
-// attempt, which counts in [Accounts.MailStatus]. The error is a [*Refusal] for an invalid address, and
+// attempt, which counts in [Accounts.MailStatus]. The error is a refusal for an invalid address, and
 // otherwise describes the failure without any address.
 func (a *Accounts) SendTestMail(ctx context.Context, to string) error {
 	if !a.SendsMail() {
-		return refuse(Forbidden, "set accounts.smtp and accounts.from", "this node has no mail server")
+		return refusal.New(refusal.Forbidden, "set accounts.smtp and accounts.from", "this node has no mail server")
 	}
 	to, err := parseAddress(to)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/wait"
 )
 
@@ -51,7 +52,7 @@ func (q *mailQueue) add(work func() (*Mail, error)) error {
 		default:
 		}
 	}
-	return &Refusal{Kind: TooMany, Message: "too many emails are waiting to be sent", RetryAfter: time.Minute}
+	return refusal.Wait(time.Minute, "too many emails are waiting to be sent")
 }
 
 // close lets the workers end once they have taken every request.

@@ -5,20 +5,22 @@ import (
 	"errors"
 	"slices"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
+const lastOwnerHint = "make another member an owner first, or delete the organisation"
+
 var (
-	errLastOwner = refuse(Forbidden, "make another member an owner first, or delete the organisation",
-		"an organisation must have at least one owner")
-	errNoMember = refuse(NotFound, "GET /orgs/{orgId} lists them", "there is no such member")
+	errLastOwner = refusal.New(refusal.Forbidden, lastOwnerHint, "an organisation must have at least one owner")
+	errNoMember  = refusal.New(refusal.NotFound, "GET /orgs/{orgId} lists them", "there is no such member")
 )
 
 // SetRole gives a member another role. A demotion raises a security alert for the member. Demoting
 // an owner also alerts the other owners, and cancels the invitations that the owner sent.
 func (a *Accounts) SetRole(s *Session, id, account string, role Role) error {
 	if !slices.Contains(roles, role) {
-		return refuse(Invalid, "name owner, admin or member", "there is no role %q", string(role))
+		return refusal.New(refusal.Invalid, "name owner, admin or member", "there is no role %q", string(role))
 	}
 	if err := a.Confirmed(s); err != nil {
 		return err

@@ -38,7 +38,7 @@ func (a *Accounts) ReportMove(s *Session, id string, move IssuerMove) error {
 
 // MoveIssuer calls apply, which moves an issuer into or out of the session's organisation, and then
 // tells every owner by mail. Issuers are in another store, so the move is noted here first. After a
-// crash or a failed write, [Accounts.SettleMoves] finds that note. The errors are a [*Refusal], those
+// crash or a failed write, [Accounts.SettleMoves] finds that note. The errors are a refusal, those
 // of apply, and those of storing the note.
 func (a *Accounts) MoveIssuer(s *Session, id string, move IssuerMove, apply func() error) error {
 	if _, err := a.Organisation(s, id); err != nil {

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 )
 
@@ -14,10 +15,10 @@ import (
 func checkName(name string, limit int) error {
 	switch {
 	case !untrusted.IsName(name):
-		return refuse(Invalid, "type the name on one line instead of pasting it",
+		return refusal.New(refusal.Invalid, "type the name on one line instead of pasting it",
 			"the name contains control characters or invisible characters")
 	case utf8.RuneCountInString(name) > limit:
-		return refuse(Invalid, "choose a shorter name", "a name can have at most %d characters", limit)
+		return refusal.New(refusal.Invalid, "choose a shorter name", "a name can have at most %d characters", limit)
 	}
 	return nil
 }
@@ -25,7 +26,7 @@ func checkName(name string, limit int) error {
 func checkOrganisationName(name string) (string, error) {
 	name = strings.TrimSpace(name)
 	if name == "" {
-		return "", refuse(Invalid, "", "the organisation needs a name")
+		return "", refusal.New(refusal.Invalid, "", "the organisation needs a name")
 	}
 	return name, checkName(name, MaxOrganisationName)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -22,7 +23,7 @@ func TestNamesRefuseControlCharacters(t *testing.T) {
 		for what, err := range map[string]error{
 			"a new organisation": created, "renaming": n.RenameOrganisation(anna, shop.ID, name), "a passkey": added,
 		} {
-			if refused && !isRefused(err, accounts.Invalid) || !refused && err != nil {
+			if refused && !isRefused(err, refusal.Invalid) || !refused && err != nil {
 				t.Errorf("%s with the name %+q: %v", what, name, err)
 			}
 		}

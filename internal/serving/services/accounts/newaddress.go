@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"errors"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore"
 	"mirnode/store/kv"
 )
@@ -27,7 +28,7 @@ func (a *Accounts) changeAddress(tx kv.Tx, id []byte, owner *account, email stri
 	case bytes.Equal(holder, id):
 		return nil // the operator is repeating the command
 	case holder != nil:
-		return refuse(Invalid, "choose another address, or delete that account first",
+		return refusal.New(refusal.Invalid, "choose another address, or delete that account first",
 			"the new address already has an account")
 	}
 	if err := a.releaseAddress(tx, owner); err != nil {

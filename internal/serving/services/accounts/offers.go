@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -53,7 +54,8 @@ func (a *Accounts) OfferSubject(s Subject) (code string, _ error) {
 			return err
 		}
 		if linked != nil && linked.Domain != s.Domain {
-			return refuse(Forbidden, "end that link first", "the subject is already linked for %s", linked.Domain)
+			return refusal.New(refusal.Forbidden, "end that link first",
+				"the subject is already linked for %s", linked.Domain)
 		}
 		if linked != nil {
 			linked.Name, linked.Signed, linked.Expires = s.Name, s.Signed, s.Expires
@@ -139,8 +141,9 @@ func (a *Accounts) Offer(code string) (offered *Subject, _ error) {
 func (a *Accounts) offer(tx kv.Tx, code string) (*Subject, error) {
 	s, err := offersTable.get(a.keys, tx, a.keys.offerKey(code))
 	if err == nil && (s == nil || a.o.Now().Sub(s.Since) >= OfferLifetime) {
-		return nil, refuse(NotFound, "open the platform's link, or ask it for a new code; a code works only once, "+
-			"only in the federation of the platform's server, and expires after a week",
+		return nil, refusal.New(refusal.NotFound,
+			"open the platform's link, or ask it for a new code; a code works only once, "+
+				"only in the federation of the platform's server, and expires after a week",
 			"this server does not know this code")
 	}
 	return s, err

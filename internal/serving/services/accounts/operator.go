@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -72,7 +73,7 @@ func (a *Accounts) named(tx kv.Tx, name string) (id []byte, owner *account, err 
 	if err == nil && owner == nil {
 		const hint = "`mir admin account list` shows the accounts, and `mir admin account invitations` " +
 			"shows who has not signed up yet"
-		err = refuse(NotFound, hint, "there is no account %s", name)
+		err = refusal.New(refusal.NotFound, hint, "there is no account %s", name)
 	}
 	return id, owner, err
 }
@@ -81,7 +82,7 @@ func readAccountID(name string) ([]byte, error) {
 	text, ok := strings.CutPrefix(name, accountPrefix)
 	id, err := hex.DecodeString(text)
 	if !ok || err != nil || len(id) != accountBytes {
-		return nil, refuse(Invalid, "give an account ID (acc_ and 32 hex digits) or an email address",
+		return nil, refusal.New(refusal.Invalid, "give an account ID (acc_ and 32 hex digits) or an email address",
 			"%q is neither an account ID nor an email address", name)
 	}
 	return id, nil

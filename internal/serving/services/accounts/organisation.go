@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
@@ -115,7 +116,8 @@ func readOrganisationID(id string) []byte {
 }
 
 // errNoOrganisation is the answer to strangers too: they do not learn what there is.
-var errNoOrganisation = refuse(NotFound, "GET /orgs lists yours", "you are not a member of this organisation")
+var errNoOrganisation = refusal.New(refusal.NotFound, "GET /orgs lists yours",
+	"you are not a member of this organisation")
 
 // NewOrganisation makes an organisation, whose owner is the session's.
 func (a *Accounts) NewOrganisation(s *Session, name string) (made *Organisation, _ error) {
@@ -148,7 +150,8 @@ func (a *Accounts) enter(tx kv.Tx, account, id []byte) error {
 	case owner == nil:
 		return errNoSession
 	case len(owner.Organisations) >= MaxOrganisations:
-		return refuse(Invalid, "leave one first", "a person can be in at most %d organisations", MaxOrganisations)
+		return refusal.New(refusal.Invalid, "leave one first",
+			"a person can be in at most %d organisations", MaxOrganisations)
 	}
 	owner.Organisations = append(owner.Organisations, id)
 	owner.Customer = false // an organisation's invitation would have admitted them in full
@@ -254,7 +257,8 @@ func (a *Accounts) organisationOf(tx kv.Tx, s *Session, id string, need Role) (r
 		return nil, nil, err
 	}
 	if slices.Index(roles, o.role(s.account)) > slices.Index(roles, need) {
-		return nil, nil, refuse(Forbidden, "ask an owner", "you are %s of %s, but this requires the role %s",
+		return nil, nil, refusal.New(refusal.Forbidden, "ask an owner",
+			"you are %s of %s, but this requires the role %s",
 			o.role(s.account), untrusted.Name(o.Name), need)
 	}
 	return raw, o, nil

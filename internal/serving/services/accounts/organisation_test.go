@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -17,7 +18,7 @@ func TestOrganisations(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	refused := func(kind accounts.Kind, err error) {
+	refused := func(kind refusal.Kind, err error) {
 		t.Helper()
 		if !isRefused(err, kind) {
 			t.Errorf("%v, want a refusal of kind %d", err, kind)
@@ -32,7 +33,7 @@ func TestOrganisations(t *testing.T) {
 		t.Errorf("the new organisation is %+v, want Example Shop with the role owner", shop)
 	}
 	_, err = n.NewOrganisation(anna, "a\nb")
-	refused(accounts.Invalid, err)
+	refused(refusal.Invalid, err)
 
 	must(n.InviteMember(anna, shop.ID, "ben@example.org", accounts.RoleMember))
 	if m := <-n.mail; m.To != "ben@example.org" || !strings.Contains(m.Text, "“Example Shop” at node.test") {
@@ -53,9 +54,9 @@ func TestOrganisations(t *testing.T) {
 		t.Errorf("Organisations() = %v, %v, %v, want no membership and the shop's invitation", in, invited, err)
 	}
 	_, err = n.Organisation(ben, shop.ID)
-	refused(accounts.NotFound, err)
+	refused(refusal.NotFound, err)
 	must(n.AnswerInvitation(ben, shop.ID, true), n.AnswerInvitation(ben, shop.ID, true))
-	refused(accounts.NotFound, n.AnswerInvitation(ben, shop.ID, false))
+	refused(refusal.NotFound, n.AnswerInvitation(ben, shop.ID, false))
 	if role, err := n.RoleIn(ben, shop.ID); err != nil || role != accounts.RoleMember {
 		t.Errorf("RoleIn() = %s, %v, want member", role, err)
 	}
@@ -64,16 +65,16 @@ func TestOrganisations(t *testing.T) {
 		t.Errorf("Organisation() = %+v, %v, want Anna and Ben, and no invitation", shown, err)
 	}
 
-	refused(accounts.Forbidden, n.RenameOrganisation(ben, shop.ID, "Ben's"))
-	refused(accounts.Forbidden, n.SetRole(ben, shop.ID, ben.Account, accounts.RoleOwner))
-	refused(accounts.Forbidden, n.RemoveMember(ben, shop.ID, anna.Account))
-	refused(accounts.Forbidden, n.InviteMember(ben, shop.ID, "eve@example.org", accounts.RoleOwner))
-	refused(accounts.Forbidden, n.DeleteOrganisation(ben, shop.ID))
+	refused(refusal.Forbidden, n.RenameOrganisation(ben, shop.ID, "Ben's"))
+	refused(refusal.Forbidden, n.SetRole(ben, shop.ID, ben.Account, accounts.RoleOwner))
+	refused(refusal.Forbidden, n.RemoveMember(ben, shop.ID, anna.Account))
+	refused(refusal.Forbidden, n.InviteMember(ben, shop.ID, "eve@example.org", accounts.RoleOwner))
+	refused(refusal.Forbidden, n.DeleteOrganisation(ben, shop.ID))
 
 	// The last owner stays.
-	refused(accounts.Forbidden, n.RemoveMember(anna, shop.ID, anna.Account))
-	refused(accounts.Forbidden, n.SetRole(anna, shop.ID, anna.Account, accounts.RoleAdmin))
-	refused(accounts.Forbidden, n.Delete(anna))
+	refused(refusal.Forbidden, n.RemoveMember(anna, shop.ID, anna.Account))
+	refused(refusal.Forbidden, n.SetRole(anna, shop.ID, anna.Account, accounts.RoleAdmin))
+	refused(refusal.Forbidden, n.Delete(anna))
 	must(n.SetRole(anna, shop.ID, ben.Account, accounts.RoleOwner), n.Delete(anna))
 	if shown, err = n.Organisation(ben, shop.ID); err != nil || len(shown.Members) != 1 {
 		t.Errorf("Organisation() = %+v, %v, want one member", shown, err)
@@ -82,7 +83,7 @@ func TestOrganisations(t *testing.T) {
 	must(n.InviteMember(ben, shop.ID, "eve@example.org", accounts.RoleAdmin))
 	<-n.mail
 	must(n.Uninvite(ben, shop.ID, "EVE@example.org"))
-	refused(accounts.NotFound, n.Uninvite(ben, shop.ID, "eve@example.org"))
+	refused(refusal.NotFound, n.Uninvite(ben, shop.ID, "eve@example.org"))
 	must(n.InviteMember(ben, shop.ID, "eve@example.org", accounts.RoleAdmin))
 	<-n.mail
 	n.wait(accounts.InvitationLifetime)

@@ -13,6 +13,7 @@ import (
 	webauthnprotocol "github.com/go-webauthn/webauthn/protocol"
 	"github.com/go-webauthn/webauthn/webauthn"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
@@ -169,12 +170,13 @@ func (a *Accounts) begun(session string, options any, data *webauthn.SessionData
 	return &Ceremony{ID: id, Options: options}
 }
 
+const noPasskeyHint = "log in with an email link, and then add a passkey"
+
 var (
-	errLateCeremony = refuse(Invalid, "try again",
+	errLateCeremony = refusal.New(refusal.Invalid, "try again",
 		"this request is more than five minutes old, or has already been answered")
-	errNoPasskey = refuse(Unauthenticated, "log in with an email link, and then add a passkey",
-		"this node does not know this passkey")
-	errNoSuchPasskey = refuse(NotFound, "it may already have been removed; check the list again",
+	errNoPasskey     = refusal.New(refusal.Unauthenticated, noPasskeyHint, "this node does not know this passkey")
+	errNoSuchPasskey = refusal.New(refusal.NotFound, "it may already have been removed; check the list again",
 		"there is no such passkey")
 )
 
@@ -200,7 +202,8 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 		case current == nil:
 			opened, err = a.begin(tx, who.id, who.owner, d, shown)
 		case !bytes.Equal(who.id, current.account):
-			err = refuse(Forbidden, "use a passkey of this account", "this passkey belongs to another account")
+			err = refusal.New(refusal.Forbidden, "use a passkey of this account",
+				"this passkey belongs to another account")
 		default:
 			opened, err = a.confirm(tx, current.key, d.String(), shown)
 		}
@@ -218,7 +221,7 @@ func (a *Accounts) withPasskey(ceremony string, answer []byte, use func(kv.Tx, *
 	}
 	parsed, err := webauthnprotocol.ParseCredentialRequestResponseBytes(answer)
 	if err != nil {
-		return refuse(Invalid, "", "the browser's response is not valid: %v", err)
+		return refusal.New(refusal.Invalid, "", "the browser's response is not valid: %v", err)
 	}
 	return a.db.Update(func(tx kv.Tx) error {
 		var who *person
@@ -237,10 +240,10 @@ func (a *Accounts) withPasskey(ceremony string, answer []byte, use func(kv.Tx, *
 			return errNoPasskey
 		}
 		if err != nil {
-			return refuse(Unauthenticated, errNoPasskey.Hint, "the passkey was not accepted: %v", err)
+			return refusal.New(refusal.Unauthenticated, noPasskeyHint, "the passkey was not accepted: %v", err)
 		}
 		if used.Authenticator.CloneWarning {
-			return refuse(Unauthenticated, "log in with an email link, and remove this passkey",
+			return refusal.New(refusal.Unauthenticated, "log in with an email link, and remove this passkey",
 				"somebody has a copy of this passkey")
 		}
 		id, err := a.notePasskey(tx, who, used)
@@ -281,7 +284,8 @@ func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
 		}
 	}
 	if len(working) >= MaxPasskeys || len(who.passkeys) >= maxWithReported {
-		return nil, refuse(Invalid, "remove one first", "an account can have at most %d passkeys", MaxPasskeys)
+		return nil, refusal.New(refusal.Invalid, "remove one first",
+			"an account can have at most %d passkeys", MaxPasskeys)
 	}
 	options, data, err := a.party.BeginRegistration(who, webauthn.WithExclusions(working.CredentialDescriptors()))
 	if err != nil {
@@ -303,7 +307,7 @@ func (a *Accounts) mayAddPasskey(s *Session, who *person) error {
 	return nil // without email or a passkey, nothing could confirm the session
 }
 
-// CheckPasskeyName returns the [*Refusal] that [Accounts.AddPasskey] would return for a name, or nil.
+// CheckPasskeyName returns the refusal that [Accounts.AddPasskey] would return for a name, or nil.
 // Call it before [Accounts.BeginNewPasskey]: a device keeps a new passkey even if the node refuses it.
 func CheckPasskeyName(name string) error { return checkName(strings.TrimSpace(name), MaxPasskeyName) }
 
@@ -322,7 +326,7 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 	}
 	parsed, err := webauthnprotocol.ParseCredentialCreationResponseBytes(answer)
 	if err != nil {
-		return nil, refuse(Invalid, "", "the browser's response is not valid: %v", err)
+		return nil, refusal.New(refusal.Invalid, "", "the browser's response is not valid: %v", err)
 	}
 	id := hex.EncodeToString(random(passkeyIDBytes))
 	k := &passkey{Name: name, Created: a.o.Now().UTC(), Origin: s.origin}
@@ -333,7 +337,8 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 		}
 		made, err := a.party.CreateCredential(who, *data, parsed)
 		if err != nil {
-			return refuse(Invalid, "try again, or use another device", "the passkey was not accepted: %v", err)
+			return refusal.New(refusal.Invalid, "try again, or use another device",
+				"the passkey was not accepted: %v", err)
 		}
 		k.Credential = *made
 		if !who.hasPasskey(a.o.Now()) {

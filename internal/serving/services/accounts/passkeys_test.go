@@ -9,6 +9,7 @@ import (
 
 	"github.com/descope/virtualwebauthn"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -104,35 +105,35 @@ func TestPasskeys(t *testing.T) {
 	if _, err := n.UsePasskey(c.ID, answer, nil, accounts.Device{}); err != nil {
 		t.Error(err)
 	}
-	if _, err := n.UsePasskey(c.ID, answer, nil, accounts.Device{}); !isRefused(err, accounts.Invalid) {
+	if _, err := n.UsePasskey(c.ID, answer, nil, accounts.Device{}); !isRefused(err, refusal.Invalid) {
 		t.Errorf("a replay: %v", err)
 	}
 	elsewhere := *d
 	elsewhere.party.Origin = "https://evil.test"
-	if _, err := elsewhere.uses(nil); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := elsewhere.uses(nil); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("on another site: %v", err)
 	}
 	ben := n.logsIn("ben@example.org", accounts.NewNonce(), firefox)
-	if _, err := d.uses(ben); !isRefused(err, accounts.Forbidden) {
+	if _, err := d.uses(ben); !isRefused(err, refusal.Forbidden) {
 		t.Errorf("another person's session: %v", err)
 	}
 	all, err := n.Passkeys(s)
 	if err != nil || len(all) != 1 || all[0].Used.IsZero() {
 		t.Errorf("Passkeys() = %+v, %v, want one, with the time of its use", all, err)
 	}
-	if err := n.RemovePasskey(ben, added.ID); !isRefused(err, accounts.NotFound) {
+	if err := n.RemovePasskey(ben, added.ID); !isRefused(err, refusal.NotFound) {
 		t.Errorf("another person's: %v", err)
 	}
 	// Somebody who reads her mail logs in, and does nothing to the passkey within a week.
 	byMail := n.logsIn("anna@example.org", accounts.NewNonce(), phone)
-	if err := n.RemovePasskey(byMail, added.ID); !isRefused(err, accounts.Unconfirmed) {
+	if err := n.RemovePasskey(byMail, added.ID); !isRefused(err, refusal.Unconfirmed) {
 		t.Errorf("by the mail alone: %v", err)
 	}
 	if err := n.RemovePasskey(s, added.ID); err != nil {
 		t.Error(err)
 	}
 	const unknown = "this node does not know this passkey"
-	if _, err := d.uses(nil); !isRefused(err, accounts.Unauthenticated) || !strings.Contains(err.Error(), unknown) {
+	if _, err := d.uses(nil); !isRefused(err, refusal.Unauthenticated) || !strings.Contains(err.Error(), unknown) {
 		t.Errorf("a removed passkey is answered with %v, want %q", err, unknown)
 	}
 }
@@ -173,7 +174,7 @@ func TestConfirmations(t *testing.T) {
 		t.Error("after the log-in: ", err)
 	}
 	n.wait(accounts.FreshLifetime)
-	if err := n.Confirmed(s); !isRefused(err, accounts.Unconfirmed) {
+	if err := n.Confirmed(s); !isRefused(err, refusal.Unconfirmed) {
 		t.Errorf("ten minutes later: %v", err)
 	}
 	confirm := func() {
@@ -186,7 +187,7 @@ func TestConfirmations(t *testing.T) {
 		if s, err = n.UseLink(linkIn.FindStringSubmatch((<-n.mail).Text)[1], nonce, accounts.DeviceOf(firefox)); err != nil || n.Confirmed(s) != nil && len(old) == 0 {
 			t.Fatal(err)
 		}
-		if _, err := n.Session(old); !isRefused(err, accounts.Unauthenticated) {
+		if _, err := n.Session(old); !isRefused(err, refusal.Unauthenticated) {
 			t.Errorf("the token from before gains the rights: %v", err)
 		}
 	}
@@ -194,12 +195,13 @@ func TestConfirmations(t *testing.T) {
 	if err := n.Confirmed(s); err != nil {
 		t.Error("confirmed: ", err)
 	}
-	if _, err := n.UseLink(n.asks("anna@example.org", nonce, firefox), "", accounts.DeviceOf(phone)); !isRefused(err, accounts.Forbidden) {
+	if _, err := n.UseLink(n.asks("anna@example.org", nonce, firefox),
+		"", accounts.DeviceOf(phone)); !isRefused(err, refusal.Forbidden) {
 		t.Fatal(err)
 	}
 	<-n.mail
 	confirm()
-	if err := n.Confirmed(s); !isRefused(err, accounts.Unconfirmed) {
+	if err := n.Confirmed(s); !isRefused(err, refusal.Unconfirmed) {
 		t.Errorf("somebody reads the mails, and a link is enough: %v", err)
 	}
 	d := newDevice(n)
@@ -207,7 +209,7 @@ func TestConfirmations(t *testing.T) {
 		t.Fatal("the owner cannot add a passkey: ", err)
 	}
 	confirm()
-	if _, err := newDevice(n).adds(s, ""); !isRefused(err, accounts.Unconfirmed) {
+	if _, err := newDevice(n).adds(s, ""); !isRefused(err, refusal.Unconfirmed) {
 		t.Errorf("a link is enough to add one more: %v", err)
 	}
 	s, err := d.uses(s)

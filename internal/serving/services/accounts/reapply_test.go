@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore"
 	"mirnode/internal/serving/moderation/restore/restoretest"
 	"mirnode/internal/serving/services/accounts"
@@ -146,7 +147,7 @@ func TestARestoreBringsBackNoMember(t *testing.T) {
 	if in, _, err := r.Organisations(anna); err != nil || len(in) != 1 || !slices.Equal(r.released, []string{closed}) {
 		t.Errorf("anna is in %v (%v), and the issuers of %v were released", in, err, r.released)
 	}
-	if _, err := r.Find(emil.Email); !isRefused(err, accounts.NotFound) {
+	if _, err := r.Find(emil.Email); !isRefused(err, refusal.NotFound) {
 		t.Errorf("the deleted account: %v", err)
 	}
 	text, err := os.ReadFile(r.file)
@@ -203,7 +204,7 @@ func TestARestoreBringsBackNoCredential(t *testing.T) {
 			restore(whole)
 
 			for _, token := range []string{stolen.Token, token} {
-				if _, err := r.Session(token); !isRefused(err, accounts.Unauthenticated) {
+				if _, err := r.Session(token); !isRefused(err, refusal.Unauthenticated) {
 					t.Errorf("a session that was ended: %v", err)
 				}
 			}

@@ -12,7 +12,7 @@ type Recovery struct {
 	ResetOpen, FinishesReset bool
 }
 
-// RecoveryOf returns where a session stands. The error is a [*Refusal] if its account has been deleted.
+// RecoveryOf returns where a session stands. The error is a refusal if its account has been deleted.
 func (a *Accounts) RecoveryOf(s *Session) (Recovery, error) {
 	who, err := a.personOf(s)
 	if err != nil {

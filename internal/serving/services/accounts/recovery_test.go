@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore"
 	"mirnode/internal/serving/moderation/restore/restoretest"
 	"mirnode/internal/serving/services/accounts"
@@ -250,7 +251,7 @@ func (c *clinic) redeems(link string) *accounts.Session {
 
 func errorOf[T any](_ T, err error) error { return err }
 
-func (c *clinic) wantRefusal(what string, err error, kind accounts.Kind) {
+func (c *clinic) wantRefusal(what string, err error, kind refusal.Kind) {
 	c.t.Helper()
 	if !isRefused(err, kind) {
 		c.t.Errorf("%s: got %v, want a refusal of kind %d", what, err, kind)
@@ -274,8 +275,8 @@ func (c *clinic) wantObjections(want int) {
 func (c *clinic) wantPowerlessMailbox() {
 	c.t.Helper()
 	s := c.byLink(annaAddress)
-	c.wantRefusal("a sensitive action by link", c.Confirmed(s), accounts.Unconfirmed)
-	c.wantRefusal("a new passkey by link", errorOf(c.BeginNewPasskey(s)), accounts.Unconfirmed)
+	c.wantRefusal("a sensitive action by link", c.Confirmed(s), refusal.Unconfirmed)
+	c.wantRefusal("a new passkey by link", errorOf(c.BeginNewPasskey(s)), refusal.Unconfirmed)
 }
 
 func TestReportedPasskeys(t *testing.T) {
@@ -283,26 +284,26 @@ func TestReportedPasskeys(t *testing.T) {
 		"the week": func(c *clinic) {
 			laptop := c.reports()
 			c.wantAlert("reported as lost", annaAddress, olgaAddress)
-			c.wantRefusal("the phone's session", errorOf(c.Session(c.onPhone.Token)), accounts.Unauthenticated)
-			c.wantRefusal("a log-in", errorOf(c.phone.uses(nil)), accounts.Forbidden)
-			c.wantRefusal("a confirmation", errorOf(c.phone.uses(laptop)), accounts.Forbidden)
+			c.wantRefusal("the phone's session", errorOf(c.Session(c.onPhone.Token)), refusal.Unauthenticated)
+			c.wantRefusal("a log-in", errorOf(c.phone.uses(nil)), refusal.Forbidden)
+			c.wantRefusal("a confirmation", errorOf(c.phone.uses(laptop)), refusal.Forbidden)
 			c.wait(accounts.LostPasskeyWait - time.Second)
 			c.reports() // which does not start the week again
 			c.succeeds(c.RemoveReportedPasskeys())
 			c.wantPowerlessMailbox()
 			c.wait(time.Second)
-			c.wantRefusal("a late objection", c.phone.objects(), accounts.Unauthenticated)
+			c.wantRefusal("a late objection", c.phone.objects(), refusal.Unauthenticated)
 			c.succeeds(c.Confirmed(c.byLink(annaAddress)))
 			c.succeeds(c.RemoveReportedPasskeys())
 			c.wantAlert("A passkey was removed", annaAddress)
 		},
 		"refused reports": func(c *clinic) {
 			ids := []string{c.passkey, "unknown"}
-			c.wantRefusal("an unknown ID", errorOf(c.ReportPasskeys(c.onPhone, ids)), accounts.NotFound)
-			c.wantRefusal("Olga's report", errorOf(c.ReportPasskeys(c.byLink(olgaAddress), ids[:1])), accounts.NotFound)
+			c.wantRefusal("an unknown ID", errorOf(c.ReportPasskeys(c.onPhone, ids)), refusal.NotFound)
+			c.wantRefusal("Olga's report", errorOf(c.ReportPasskeys(c.byLink(olgaAddress), ids[:1])), refusal.NotFound)
 			c.wait(accounts.FreshLifetime)
-			c.wantRefusal("a stale session", errorOf(c.ReportPasskeys(c.onPhone, ids[:1])), accounts.Unconfirmed)
-			c.wantRefusal("an objection without a report", c.phone.objects(), accounts.Invalid)
+			c.wantRefusal("a stale session", errorOf(c.ReportPasskeys(c.onPhone, ids[:1])), refusal.Unconfirmed)
+			c.wantRefusal("an objection without a report", c.phone.objects(), refusal.Invalid)
 			c.byPasskey(c.phone)
 		},
 		"the reporter used that passkey": func(c *clinic) {
@@ -316,21 +317,21 @@ func TestReportedPasskeys(t *testing.T) {
 		"the thief reports first": func(c *clinic) {
 			c.succeeds(errorOf(c.ReportPasskeys(c.onPhone, []string{c.passkey})))
 			c.reports()
-			c.wantRefusal("the thief's session", errorOf(c.Session(c.onPhone.Token)), accounts.Unauthenticated)
+			c.wantRefusal("the thief's session", errorOf(c.Session(c.onPhone.Token)), refusal.Unauthenticated)
 		},
 		"a cancelled report": func(c *clinic) {
 			laptop := c.reports()
 			putBack := c.backUp()
-			c.wantRefusal("another session", c.phone.cancels(c.byLink(annaAddress)), accounts.Forbidden)
+			c.wantRefusal("another session", c.phone.cancels(c.byLink(annaAddress)), refusal.Forbidden)
 			c.succeeds(c.phone.cancels(laptop))
 			c.wantAlert("works again", annaAddress, olgaAddress)
-			c.wantRefusal("the phone's session", errorOf(c.Session(c.onPhone.Token)), accounts.Unauthenticated)
+			c.wantRefusal("the phone's session", errorOf(c.Session(c.onPhone.Token)), refusal.Unauthenticated)
 			putBack()
 			c.byPasskey(c.phone)
 		},
 		"a cancellation after a second report": func(c *clinic) {
 			for _, s := range []*accounts.Session{c.reports(), c.reports()} {
-				c.wantRefusal("a cancellation", c.phone.cancels(s), accounts.Forbidden)
+				c.wantRefusal("a cancellation", c.phone.cancels(s), refusal.Forbidden)
 			}
 		},
 		"an objection": func(c *clinic) {
@@ -338,16 +339,16 @@ func TestReportedPasskeys(t *testing.T) {
 			laptop := c.reports()
 			c.succeeds(c.phone.objects())
 			c.wantAlert("Somebody objected", annaAddress, olgaAddress)
-			c.wantRefusal("the reporter's session", errorOf(c.Session(laptop.Token)), accounts.Unauthenticated)
-			c.wantRefusal("a cancellation", c.phone.cancels(laptop), accounts.Forbidden)
+			c.wantRefusal("the reporter's session", errorOf(c.Session(laptop.Token)), refusal.Unauthenticated)
+			c.wantRefusal("a cancellation", c.phone.cancels(laptop), refusal.Forbidden)
 			patient := c.byLink(annaAddress)
 			c.wait(accounts.LostPasskeyWait)
 			c.succeeds(c.RemoveReportedPasskeys())
 			c.succeeds(c.phone.objects())
 			c.succeeds(errorOf(c.Session(patient.Token)))
 			err := c.RequestConfirmation(patient, accounts.NewNonce(), accounts.Device{})
-			c.wantRefusal("a link for an old session", err, accounts.Unconfirmed)
-			c.wantRefusal("the objector's log-in", errorOf(c.phone.uses(nil)), accounts.Forbidden)
+			c.wantRefusal("a link for an old session", err, refusal.Unconfirmed)
+			c.wantRefusal("the objector's log-in", errorOf(c.phone.uses(nil)), refusal.Forbidden)
 			c.succeeds(c.RemovePasskey(c.byPasskey(spare), c.passkey))
 			c.wantPowerlessMailbox()
 			c.wantObjections(1)
@@ -361,7 +362,7 @@ func TestReportedPasskeys(t *testing.T) {
 			beforeReport := c.backUp()
 			c.reports()
 			beforeReport()
-			c.wantRefusal("a log-in", errorOf(c.phone.uses(nil)), accounts.Forbidden)
+			c.wantRefusal("a log-in", errorOf(c.phone.uses(nil)), refusal.Forbidden)
 			c.succeeds(c.phone.objects())
 			beforeReport()
 			c.wantObjections(1)
@@ -385,13 +386,13 @@ func TestReset(t *testing.T) {
 	onBothEngines(t, map[string]func(*clinic){
 		"the link": func(c *clinic) {
 			wantSpent := func(what, link string) {
-				c.wantRefusal(what, errorOf(c.UseLink(link, "", accounts.Device{})), accounts.NotFound)
+				c.wantRefusal(what, errorOf(c.UseLink(link, "", accounts.Device{})), refusal.NotFound)
 			}
 			replaced := c.resets("")
 			expired := c.resets("")
 			c.wantAlert("has reset an account", annaAddress, olgaAddress)
-			c.wantRefusal("the old session", errorOf(c.Session(c.onPhone.Token)), accounts.Unauthenticated)
-			c.wantRefusal("the old passkey", errorOf(c.phone.uses(nil)), accounts.Unauthenticated)
+			c.wantRefusal("the old session", errorOf(c.Session(c.onPhone.Token)), refusal.Unauthenticated)
+			c.wantRefusal("the old passkey", errorOf(c.phone.uses(nil)), refusal.Unauthenticated)
 			wantSpent("a replaced link", replaced)
 			c.wait(accounts.LinkLifetime)
 			wantSpent("an expired link", expired)
@@ -406,12 +407,12 @@ func TestReset(t *testing.T) {
 			c.reports()
 			c.resets("")
 			putBack()
-			c.wantRefusal("an objection", c.phone.objects(), accounts.Unauthenticated)
+			c.wantRefusal("an objection", c.phone.objects(), refusal.Unauthenticated)
 			c.wantPowerlessMailbox()
 			s := c.redeems(c.resets(""))
 			c.wait(24 * time.Hour)
 			c.wantPowerlessMailbox()
-			c.wantRefusal("declining by link", c.DeclinePasskey(c.byLink(annaAddress)), accounts.Forbidden)
+			c.wantRefusal("declining by link", c.DeclinePasskey(c.byLink(annaAddress)), refusal.Forbidden)
 			c.addsPasskey(s)
 			if open, err := c.UnfinishedResets(); err != nil || len(open) != 0 {
 				c.t.Errorf("UnfinishedResets = %v, %v, want none", open, err)
@@ -424,13 +425,13 @@ func TestReset(t *testing.T) {
 			planted, _ := c.addsPasskey(intruder)
 			c.succeeds(errorOf(c.EndLostSessions(intruder, nil)))
 			c.redeems(link)
-			c.wantRefusal("the intruder's session", errorOf(c.Session(intruder.Token)), accounts.Unauthenticated)
-			c.wantRefusal("the intruder's passkey", errorOf(planted.uses(nil)), accounts.Unauthenticated)
+			c.wantRefusal("the intruder's session", errorOf(c.Session(intruder.Token)), refusal.Unauthenticated)
+			c.wantRefusal("the intruder's passkey", errorOf(planted.uses(nil)), refusal.Unauthenticated)
 		},
 		"refused resets": func(c *clinic) {
-			c.wantRefusal("an unknown account", errorOf(c.Reset(newAddress, "")), accounts.NotFound)
+			c.wantRefusal("an unknown account", errorOf(c.Reset(newAddress, "")), refusal.NotFound)
 			for _, email := range []string{"anna", olgaAddress} {
-				c.wantRefusal("the address "+email, errorOf(c.Reset(annaAddress, email)), accounts.Invalid)
+				c.wantRefusal("the address "+email, errorOf(c.Reset(annaAddress, email)), refusal.Invalid)
 			}
 			c.byPasskey(c.phone)
 		},
@@ -440,8 +441,8 @@ func TestReset(t *testing.T) {
 			c.wantAlert("another email address", annaAddress, olgaAddress)
 			c.resets(newAddress) // the operator repeats the command after its link has expired
 			for range 2 {
-				c.wantRefusal("the old address", errorOf(c.Find(annaAddress)), accounts.NotFound)
-				c.wantRefusal("the old passkey", errorOf(c.phone.uses(nil)), accounts.Unauthenticated)
+				c.wantRefusal("the old address", errorOf(c.Find(annaAddress)), refusal.NotFound)
+				c.wantRefusal("the old passkey", errorOf(c.phone.uses(nil)), refusal.Unauthenticated)
 				c.wantAdmin(c.byLink(newAddress))
 				c.succeeds(c.Confirmed(c.byLink(newAddress)))
 				putBack()
@@ -458,7 +459,7 @@ func TestReset(t *testing.T) {
 			c.succeeds(err)
 			c.succeeds(os.WriteFile(file, append([]byte(releasedMasterKey), former...), 0o600))
 			putBack()
-			c.wantRefusal("the old address", errorOf(c.Find(annaAddress)), accounts.NotFound)
+			c.wantRefusal("the old address", errorOf(c.Find(annaAddress)), refusal.NotFound)
 			c.wantAdmin(c.redeems(c.resets(newAddress)))
 		},
 	})
@@ -548,8 +549,8 @@ func TestSoldDomain(t *testing.T) {
 			c.sells(gap)
 			c.wantBarred(c.byPasskey(planted))
 			c.succeeds(c.EndBarred(c.team, "clinic.test", gap, nil))
-			c.wantRefusal("the buyer's session", errorOf(c.Session(buyer.Token)), accounts.Unauthenticated)
-			c.wantRefusal("the buyer's passkey", errorOf(planted.uses(nil)), accounts.Unauthenticated)
+			c.wantRefusal("the buyer's session", errorOf(c.Session(buyer.Token)), refusal.Unauthenticated)
+			c.wantRefusal("the buyer's passkey", errorOf(planted.uses(nil)), refusal.Unauthenticated)
 			c.succeeds(errorOf(c.Session(c.onPhone.Token)))
 		},
 	})

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -21,7 +22,7 @@ func (a *Accounts) AdoptSubject(s *Session, offered Subject, shared bool) (*Subj
 			return err
 		}
 		if taken != nil {
-			return refuse(Forbidden, "ask the platform for a new code", "this code has already been used")
+			return refusal.New(refusal.Forbidden, "ask the platform for a new code", "this code has already been used")
 		}
 		key, earlier, err := a.findSubject(tx, offered.Issuer, offered.Subject)
 		if err == nil && earlier != nil && !offered.Replaces {
@@ -41,7 +42,7 @@ func (a *Accounts) AdoptSubject(s *Session, offered Subject, shared bool) (*Subj
 	return &offered, err
 }
 
-// RedeemOffer uses a code for a person whose account is at another node. A [*Refusal] means that
+// RedeemOffer uses a code for a person whose account is at another node. A refusal means that
 // the code is not valid.
 func (a *Accounts) RedeemOffer(code, node string) error {
 	return a.updateLinks(func(tx kv.Tx) error {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -100,17 +101,17 @@ func (a *Accounts) putReports(tx kv.Tx, account []byte, open *reports) error {
 }
 
 var (
-	errReported = refuse(Forbidden,
+	errReported = refusal.New(refusal.Forbidden,
 		"if the report is wrong, you can object on the log-in page while you are logged out",
 		"this passkey has been reported as lost")
-	errObjected = refuse(Unconfirmed, "confirm with a passkey that has not been reported, or "+askForReset,
+	errObjected = refusal.New(refusal.Unconfirmed, "confirm with a passkey that has not been reported, or "+askForReset,
 		"somebody has objected to the report of a lost passkey, so a link cannot confirm anything")
 )
 
 // ReportPasskeys reports some of the account's passkeys as lost, by their IDs, and returns them. They
 // can then only object, and the other sessions that they last opened or confirmed end. A recent log-in
 // by link is enough. Repeating a report does not start its week again, but other sessions can no longer
-// cancel their reports. A [*Refusal] changes nothing.
+// cancel their reports. A refusal changes nothing.
 func (a *Accounts) ReportPasskeys(s *Session, ids []string) (reported []Passkey, _ error) {
 	if len(ids) == 0 {
 		return nil, nil
@@ -178,12 +179,13 @@ func (a *Accounts) endSessionsOfPasskey(tx kv.Tx, reporter *Session, id string) 
 }
 
 // CancelReport takes a reported passkey's answer to [Accounts.BeginPasskey], lets that passkey work again,
-// and returns it. No session returns or is confirmed. The error is a [*Refusal] unless this session has
+// and returns it. No session returns or is confirmed. The error is a refusal unless this session has
 // made the report, and neither an objection nor another session's report has followed.
 func (a *Accounts) CancelReport(s *Session, ceremony string, answer []byte) (restored *Passkey, _ error) {
 	err := a.withPasskey(ceremony, answer, func(tx kv.Tx, who *person, id string) error {
 		if !bytes.Equal(who.id, s.account) || !slices.Contains(who.reports.cancellableBy(s), id) {
-			return refuse(Forbidden, "use the reported passkey in the browser that reported it, or "+askForReset,
+			return refusal.New(refusal.Forbidden,
+				"use the reported passkey in the browser that reported it, or "+askForReset,
 				"this session cannot cancel a report of this passkey")
 		}
 		k := who.passkeys[id]
@@ -199,11 +201,11 @@ func (a *Accounts) CancelReport(s *Session, ceremony string, answer []byte) (res
 // Object takes a reported passkey's answer to [Accounts.BeginPasskey] as an objection, and returns the
 // account's ID and the objection's time. All sessions end, and no link confirms anything until
 // [Accounts.Reset]. The passkey stays reported, and a second objection changes nothing. Any other
-// passkey gets a [*Refusal].
+// passkey gets a refusal.
 func (a *Accounts) Object(ceremony string, answer []byte, d Device) (account string, at time.Time, _ error) {
 	err := a.withPasskey(ceremony, answer, func(tx kv.Tx, who *person, id string) error {
 		if who.reports.reported(id).IsZero() {
-			return refuse(Invalid, "you can log in with it", "this passkey has not been reported as lost")
+			return refusal.New(refusal.Invalid, "you can log in with it", "this passkey has not been reported as lost")
 		}
 		account = accountID(who.id)
 		if at = who.reports.Objected; !at.IsZero() {

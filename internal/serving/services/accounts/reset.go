@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -18,7 +19,7 @@ type unfinishedReset struct {
 	Objected bool      `json:"objected,omitzero"` // links could confirm nothing before the reset
 }
 
-var errUnfinishedReset = refuse(Unconfirmed,
+var errUnfinishedReset = refusal.New(refusal.Unconfirmed,
 	"add or decline a passkey in the browser that opened the operator's link, or "+askForReset+" again",
 	"the reset of this account is not finished, so a link is not enough for this")
 
@@ -46,7 +47,7 @@ type Reset struct {
 // Reset ends the sessions, passkeys and reports of the account with an ID or an email address, and
 // returns a link for [Accounts.UseLink]. The link works once within LinkLifetime, in any browser, and
 // replaces all earlier ones. Unless email is "", it becomes the account's address. The old address and
-// the teams' owners are told. The error is a [*Refusal] for an unknown account, and for a new address
+// the teams' owners are told. The error is a refusal for an unknown account, and for a new address
 // that is invalid or has another account.
 //
 // Unless the address changes, emailed links keep their limits: see [Accounts.UnfinishedResets].
@@ -134,7 +135,7 @@ func (a *Accounts) ResetAddress(token string) (email string, _ error) {
 }
 
 // DeclinePasskey finishes a reset without a passkey, so that emailed links have all rights again. The
-// reset's session needs no confirmation for that, and any other session gets a [*Refusal].
+// reset's session needs no confirmation for that, and any other session gets a refusal.
 func (a *Accounts) DeclinePasskey(s *Session) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		who, err := a.person(tx, s.account)
@@ -143,7 +144,7 @@ func (a *Accounts) DeclinePasskey(s *Session) error {
 		}
 		hasEnded := tx.Bucket([]byte(sessionsTable)).Get(s.key) == nil // as after a further reset
 		if hasEnded || !who.awaitsChoiceOf(s) {
-			return refuse(Forbidden, "use the browser that opened the operator's link",
+			return refusal.New(refusal.Forbidden, "use the browser that opened the operator's link",
 				"this session has no reset to finish")
 		}
 		declined := Event{Kind: eventPasskeyDeclined, Device: s.Device}

@@ -3,6 +3,7 @@ package accounts_test
 import (
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -23,7 +24,7 @@ func TestExportAndDeletion(t *testing.T) {
 		t.Errorf("List() = %+v, %v, want two accounts", list, err)
 	}
 	n.wait(accounts.FreshLifetime)
-	if err := n.Delete(s); !isRefused(err, accounts.Unconfirmed) {
+	if err := n.Delete(s); !isRefused(err, refusal.Unconfirmed) {
 		t.Errorf("without a confirmation: %v", err)
 	}
 	s, err = d.uses(nil)
@@ -34,10 +35,10 @@ func TestExportAndDeletion(t *testing.T) {
 	if err := n.Delete(s); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.UseLink(waiting, nonce, accounts.DeviceOf(firefox)); !isRefused(err, accounts.NotFound) {
+	if _, err := n.UseLink(waiting, nonce, accounts.DeviceOf(firefox)); !isRefused(err, refusal.NotFound) {
 		t.Errorf("a link from before makes the account anew: %v", err)
 	}
-	if _, err := n.Session(s.Token); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := n.Session(s.Token); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("the session goes on: %v", err)
 	}
 	if again := n.logsIn("anna@example.org", nonce, firefox); again.Account == s.Account {
@@ -57,7 +58,8 @@ func TestTheOperator(t *testing.T) {
 			t.Errorf("Find(%s) = %+v, %v, want the account with one session", name, found, err)
 		}
 	}
-	for name, kind := range map[string]accounts.Kind{"ben@example.org": accounts.NotFound, "acc_": accounts.Invalid, "": accounts.Invalid, "acc_00000000000000000000000000000000": accounts.NotFound} {
+	for name, kind := range map[string]refusal.Kind{"ben@example.org": refusal.NotFound, "acc_": refusal.Invalid,
+		"": refusal.Invalid, "acc_00000000000000000000000000000000": refusal.NotFound} {
 		if _, err := n.Find(name); !isRefused(err, kind) {
 			t.Errorf("Find(%q) = %v, want a refusal of the kind %v", name, err, kind)
 		}
@@ -65,7 +67,7 @@ func TestTheOperator(t *testing.T) {
 	if err := n.LogOut(s.Account); err != nil {
 		t.Error(err)
 	}
-	if _, err := n.Session(s.Token); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := n.Session(s.Token); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("the session goes on: %v", err)
 	}
 	if _, _, err := n.Remove("anna@example.org"); err != nil {

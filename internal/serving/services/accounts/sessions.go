@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -143,7 +144,7 @@ func (a *Accounts) makeRoomForSession(tx kv.Tx, id []byte, now time.Time) error 
 	return nil
 }
 
-var errNoSession = refuse(Unauthenticated, "log in", "there is no session, or it has ended")
+var errNoSession = refusal.New(refusal.Unauthenticated, "log in", "there is no session, or it has ended")
 
 // held is a session that a token opened.
 type held struct {
@@ -246,7 +247,8 @@ func (a *Accounts) EndSession(current *Session, id string) error {
 		raw, err := hex.DecodeString(id)
 		key := slices.Concat(current.account, raw)
 		if err != nil || len(raw) != sessionBytes || tx.Bucket([]byte(sessionsTable)).Get(key) == nil {
-			return refuse(NotFound, "it may already have ended; check the list again", "there is no such session")
+			return refusal.New(refusal.NotFound, "it may already have ended; check the list again",
+				"there is no such session")
 		}
 		return a.end(tx, current, [][]byte{key})
 	})

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -21,7 +22,7 @@ func TestSessions(t *testing.T) {
 		t.Errorf("a request in flight: %+v, %v", late, err)
 	}
 	n.wait(2 * time.Minute)
-	if _, err := n.Session(first); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := n.Session(first); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("the old token: %v", err)
 	}
 	token := s.Token
@@ -31,11 +32,11 @@ func TestSessions(t *testing.T) {
 	}
 	token = s.Token
 	n.wait(accounts.IdleLifetime)
-	if _, err := n.Session(token); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := n.Session(token); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("an idle session: %v", err)
 	}
 	for _, token := range []string{"", "x", token + "x", accounts.NewNonce()} {
-		if _, err := n.Session(token); !isRefused(err, accounts.Unauthenticated) {
+		if _, err := n.Session(token); !isRefused(err, refusal.Unauthenticated) {
 			t.Errorf("Session(%q) = %v, want it refused as unauthenticated", token, err)
 		}
 	}
@@ -48,7 +49,7 @@ func TestASessionEndsHoweverMuchItIsUsed(t *testing.T) {
 	for {
 		n.wait(24 * time.Hour)
 		s, err := n.Session(token)
-		if isRefused(err, accounts.Unauthenticated) {
+		if isRefused(err, refusal.Unauthenticated) {
 			break
 		}
 		if err != nil {
@@ -75,19 +76,19 @@ func TestEndingSessions(t *testing.T) {
 	if err != nil || len(all) != 2 || all[0].Current == all[1].Current {
 		t.Fatalf("Sessions() = %+v, %v, want two, of which one is the current one", all, err)
 	}
-	if err := n.EndSession(one, ben.ID); !isRefused(err, accounts.NotFound) {
+	if err := n.EndSession(one, ben.ID); !isRefused(err, refusal.NotFound) {
 		t.Errorf("another person's: %v", err)
 	}
 	if err := n.EndSession(one, two.ID); err != nil {
 		t.Error(err)
 	}
-	if _, err := n.Session(two.Token); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := n.Session(two.Token); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("it goes on: %v", err)
 	}
 	if err := n.EndAllSessions(one); err != nil {
 		t.Error(err)
 	}
-	if _, err := n.Session(one.Token); !isRefused(err, accounts.Unauthenticated) {
+	if _, err := n.Session(one.Token); !isRefused(err, refusal.Unauthenticated) {
 		t.Errorf("it goes on: %v", err)
 	}
 	if _, err := n.Session(ben.Token); err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -88,7 +89,7 @@ func (sold sale) admits(s *Session, who *person) bool {
 
 // AdmitByKey notes that a session has shown an unrevoked signing key of an organisation, which the caller
 // has checked. From its next request on, no domain that went missing after the key was added bars the
-// session from that organisation. That is no confirmation. A session that has ended gets a [*Refusal].
+// session from that organisation. That is no confirmation. A session that has ended gets a refusal.
 func (a *Accounts) AdmitByKey(s *Session, organisation string, added time.Time) error {
 	return a.changeSession(s, func(stored *session) {
 		stored.Origin = stored.Origin.with(origin{Keys: map[string]time.Time{organisation: added}})
@@ -103,8 +104,8 @@ func isAtDomain(email, domain string) bool {
 	return strings.HasSuffix(address, "@"+domain) || strings.HasSuffix(address, "."+domain)
 }
 
-// ErrSoldDomain is the [*Refusal] of a session that rests only on a mailbox at a team's sold domain.
-var ErrSoldDomain error = refuse(Forbidden,
+// ErrSoldDomain is the refusal of a session that rests only on a mailbox at a team's sold domain.
+var ErrSoldDomain error = refusal.New(refusal.Forbidden,
 	"use an earlier passkey or signing key at /account/domain, or "+askForReset,
 	"the domain of your email address may have a new owner, so a link is not enough for this")
 

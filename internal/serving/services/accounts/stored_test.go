@@ -19,6 +19,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
 )
 
@@ -195,7 +196,8 @@ func useAll(n *node) {
 	n.start(accounts.SignupOpen)
 	must(n.RequestConfirmation(s, nonce, accounts.DeviceOf(firefox)))
 	<-n.mail
-	if _, err := n.UseLink(n.asks("anna@example.org", nonce, firefox), nonce, accounts.DeviceOf(phone)); !isRefused(err, accounts.Forbidden) {
+	if _, err := n.UseLink(n.asks("anna@example.org", nonce, firefox), nonce, accounts.DeviceOf(phone)); !isRefused(err,
+		refusal.Forbidden) {
 		n.t.Fatal(err)
 	}
 	<-n.mail // the warning

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/store/kv"
 )
 
@@ -62,7 +63,7 @@ func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (*Subject
 type Consent struct{ Shared, Summary bool }
 
 // AcceptWith links the subject of a code to a session's account, in place of any earlier link of
-// that subject. A [*Refusal] reports an invalid code, or that exact counts need a confirmation.
+// that subject. A refusal reports an invalid code, or that exact counts need a confirmation.
 func (a *Accounts) AcceptWith(s *Session, code string, c Consent) (linked *Subject, _ error) {
 	if err := a.mayShare(s, c.Shared && !c.Summary); err != nil {
 		return nil, err
@@ -80,10 +81,11 @@ func (a *Accounts) AcceptWith(s *Session, code string, c Consent) (linked *Subje
 // addSubject links an offered subject to a session's account.
 func (a *Accounts) addSubject(tx kv.Tx, s *Session, offered *Subject, shared bool) error {
 	if tx.Bucket([]byte(accountsTable)).Get(s.account) == nil {
-		return refuse(Unauthenticated, "log in", "the account was deleted")
+		return refusal.New(refusal.Unauthenticated, "log in", "the account was deleted")
 	}
 	if len(keysOf(tx.Bucket([]byte(subjectsTable)), s.account)) >= MaxSubjects {
-		return refuse(Forbidden, "end one of them", "you have %d links, which is the limit for an account", MaxSubjects)
+		return refusal.New(refusal.Forbidden, "end one of them",
+			"you have %d links, which is the limit for an account", MaxSubjects)
 	}
 	offered.Shared = shared
 	if err := a.storeSubject(tx, s.account, offered); err != nil {
@@ -169,7 +171,7 @@ func (a *Accounts) LinkedSubjects(issuer, subject string) (all []Subject, _ erro
 	return all, err
 }
 
-var errNoSubject = refuse(NotFound, "it may have been ended", "you have no such link")
+var errNoSubject = refusal.New(refusal.NotFound, "it may have been ended", "you have no such link")
 
 // changeSubject passes one of a session's subjects to change.
 func (a *Accounts) changeSubject(s *Session, id string, change func(tx kv.Tx, key []byte, linked *Subject) error) error {

@@ -49,7 +49,7 @@ type Issuers interface {
 // from several goroutines.
 type HostedIssuers interface {
 	// May reports whether the issuer may do this: nil, or an error for the caller, usually a
-	// *hosted.Refusal.
+	// *hosted.refusal.
 	May(id string, action hosted.Action) error
 	// LockRecord keeps the issuer's record unchanged until release is called.
 	LockRecord(ctx context.Context, id string) (release func(), err error)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -79,14 +80,14 @@ func TestWritesByStatus(t *testing.T) {
 		status protocol.IssuerStatus
 		plan   string
 		may    []string
-		kind   hosted.Kind
+		kind   refusal.Kind
 	}{
 		{"VERIFIED", protocol.IssuerVerified, "paid", all, 0},
 		{"UNVERIFIED", protocol.IssuerUnverified, "paid", all, 0},
 		{"RESTRICTED", protocol.IssuerRestricted, "paid", []string{"deny", "supersede by a denial", "revoke"},
-			hosted.Forbidden},
-		{"SUSPENDED", protocol.IssuerSuspended, "paid", []string{"revoke"}, hosted.Forbidden},
-		{"no plan", protocol.IssuerUnverified, "", []string{"edit", "revoke"}, hosted.PaymentRequired},
+			refusal.Forbidden},
+		{"SUSPENDED", protocol.IssuerSuspended, "paid", []string{"revoke"}, refusal.Forbidden},
+		{"no plan", protocol.IssuerUnverified, "", []string{"edit", "revoke"}, refusal.PaymentRequired},
 	} {
 		for name, try := range attempts {
 			t.Run(c.name+"/"+name, func(t *testing.T) {
@@ -105,8 +106,8 @@ func TestWritesByStatus(t *testing.T) {
 					must(t, err)
 					return
 				}
-				var refusal *hosted.Refusal
-				if !errors.As(err, &refusal) || refusal.Kind != c.kind || refusal.Hint == "" {
+				var refused *refusal.Error
+				if !errors.As(err, &refused) || refused.Kind != c.kind || refused.Hint == "" {
 					t.Errorf("the write gives %v, want a refusal of the kind %v with a hint", err, c.kind)
 				}
 				if got := h.lookup(artifact(0)); len(got.Assertions) != 1 || got.Assertions[0].Revoked {
@@ -150,7 +151,7 @@ func TestKeyRevokedWhileAWriteWaits(t *testing.T) {
 	one := h.issuer(newEd25519(t, 203), newEd25519(t, 204))
 	s := h.serviceWith(revoking{permissions{}, one})
 	_, err := s.Create(context.Background(), one.caller(), one.submission(one.payload(protocol.IssuedBy, artifact(0))))
-	wantRefusal(t, err, assertions.Invalid, "KEY_EXPIRED")
+	wantRefusal(t, err, refusal.Invalid, "KEY_EXPIRED")
 	if n := len(h.lookup(artifact(0)).Assertions); n != 0 {
 		t.Errorf("%d assertions", n)
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -102,8 +103,8 @@ func TestConcurrentWritesOfCancelledRequests(t *testing.T) {
 					go cancel()
 				}
 				_, err := h.service.Create(ctx, i.caller(), submission)
-				var refusal *assertions.Refusal
-				if err != nil && !errors.As(err, &refusal) && !errors.Is(err, context.Canceled) {
+				var refused *refusal.Error
+				if err != nil && !errors.As(err, &refused) && !errors.Is(err, context.Canceled) {
 					t.Error(err)
 				}
 			})

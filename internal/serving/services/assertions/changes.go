@@ -23,7 +23,7 @@ func (s *Service) ChangesPart(role view.Role) view.Part {
 }
 
 // AppendChanges appends a page of the list that client.Changes describes. The page ends with the file
-// that brings it to limit statements or files (1 to MaxListed). An invalid limit or cursor is a *Refusal.
+// that brings it to limit statements or files (1 to MaxListed). An invalid limit or cursor is a refusal.
 func (s *Service) AppendChanges(ctx context.Context, b []byte, limit int, cursor string) ([]byte, error) {
 	if limit < 1 || limit > MaxListed {
 		return b, invalid("ask for fewer at a time", "limit is %d, but must be 1 to %d", limit, MaxListed)

@@ -39,7 +39,7 @@ func (s *Service) sealChangesCursor(ctx context.Context, revision uint64) (strin
 	return s.store.SealCursor(mark, changesQuery+tail) + tail, err
 }
 
-// openChangesCursor returns the revision in a cursor. An invalid cursor is a *Refusal.
+// openChangesCursor returns the revision in a cursor. An invalid cursor is a refusal.
 func (s *Service) openChangesCursor(ctx context.Context, cursor string) (revision uint64, _ error) {
 	const hint = "read the list again from its beginning, without a cursor"
 	switch cursor {

@@ -82,7 +82,7 @@ func checkNote(note string) error {
 
 // Create accepts a new assertion, and returns when it is durable in this node's log. The same
 // payload again, with this or another valid signature, gets the first answer while its timestamp is
-// accepted. A refusal is a *Refusal, a *[protocol.Error] or a *hosted.Refusal; other errors are
+// accepted. The error is a refusal or a *[protocol.Error] if the caller is at fault; others are
 // those of the store and the context.
 func (s *Service) Create(ctx context.Context, caller hosted.Caller, in Submission) (*Written, error) {
 	d, err := readSubmission(in)

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -36,7 +37,7 @@ func TestEveryType(t *testing.T) {
 	}
 	p := one.payload("OWNED_BY", artifact(0))
 	_, err := one.create(p)
-	wantRefusal(t, err, assertions.Invalid, "OWNED_BY", "ISSUED_BY")
+	wantRefusal(t, err, refusal.Invalid, "OWNED_BY", "ISSUED_BY")
 }
 
 func TestSignatures(t *testing.T) {
@@ -97,7 +98,7 @@ func TestSignatures(t *testing.T) {
 			in := one.submission(one.payload(protocol.IssuedBy, artifact(2)))
 			in.Signature, in.KeyFingerprint, in.Algorithm = c.signature, c.fingerprint, c.algorithm
 			_, err := h.service.Create(context.Background(), one.caller(), in)
-			wantRefusal(t, err, assertions.Invalid, c.words...)
+			wantRefusal(t, err, refusal.Invalid, c.words...)
 		})
 	}
 	in := one.submission(one.payload(protocol.IssuedBy, artifact(2)))
@@ -138,7 +139,7 @@ func TestSignedForms(t *testing.T) {
 			}}
 			made, err := h.service.Create(context.Background(), one.caller(), in)
 			if !c.good {
-				wantRefusal(t, err, assertions.Invalid, "INVALID_SIGNATURE")
+				wantRefusal(t, err, refusal.Invalid, "INVALID_SIGNATURE")
 				return
 			}
 			if err != nil {
@@ -206,7 +207,7 @@ func TestTimestampMustBeNow(t *testing.T) {
 					}
 					return
 				}
-				wantRefusal(t, err, assertions.Invalid, what, millis(at), millis(noon), "5 minutes", "clock")
+				wantRefusal(t, err, refusal.Invalid, what, millis(at), millis(noon), "5 minutes", "clock")
 			}
 			p := one.payload(protocol.IssuedBy, artifact(0))
 			p.Timestamp = millis(at)
@@ -236,7 +237,7 @@ func TestOrderOfChecks(t *testing.T) {
 	h := newTestHome(t)
 	one, two, away := h.issuer(), h.issuer(), h.issuerOf(other)
 	one.mustCreate(protocol.IssuedBy, artifact(0))
-	suspended := &hosted.Refusal{Kind: hosted.Forbidden, Message: "suspended", Hint: "ask"}
+	suspended := &refusal.Error{Kind: refusal.Forbidden, Message: "suspended", Hint: "ask"}
 	ctx := context.Background()
 	bad := func(p *protocol.AssertionPayload) assertions.Submission {
 		in := one.submission(p)
@@ -254,41 +255,41 @@ func TestOrderOfChecks(t *testing.T) {
 	malformed := bad(late(away))
 	malformed.Payload = []byte(`{"version":2}`)
 	_, err := h.service.Create(ctx, two.caller(), malformed)
-	wantRefusal(t, err, assertions.Invalid, "INVALID_SCHEMA")
+	wantRefusal(t, err, refusal.Invalid, "INVALID_SCHEMA")
 
 	_, err = h.service.Create(ctx, two.caller(), bad(late(away)))
-	wantRefusal(t, err, assertions.Forbidden, other, "https://"+other, away.id)
+	wantRefusal(t, err, refusal.Forbidden, other, "https://"+other, away.id)
 
 	h.refusals[one.id] = suspended
 	_, err = h.service.Create(ctx, two.caller(), bad(late(one)))
-	wantRefusal(t, err, assertions.Forbidden, one.id, two.id)
+	wantRefusal(t, err, refusal.Forbidden, one.id, two.id)
 
 	_, err = h.service.Create(ctx, hosted.Caller{Issuer: unknown.IssuerID, Scopes: one.caller().Scopes}, bad(unknown))
-	wantRefusal(t, err, assertions.NotFound, unknown.IssuerID)
+	wantRefusal(t, err, refusal.NotFound, unknown.IssuerID)
 
 	if _, err = h.service.Create(ctx, one.caller(), bad(late(one))); !errors.Is(err, suspended) {
 		t.Errorf("a suspended issuer: %v", err)
 	}
 	delete(h.refusals, one.id)
 	_, err = h.service.Create(ctx, one.caller(), bad(late(one)))
-	wantRefusal(t, err, assertions.Invalid, "timestamp")
+	wantRefusal(t, err, refusal.Invalid, "timestamp")
 
 	wrong := one.payload(protocol.IssuedBy, artifact(0))
 	wrong.Disputes, wrong.Scope = protocol.AssertionID([32]byte{1}), "another"
 	_, err = h.service.Create(ctx, one.caller(), bad(wrong))
-	wantRefusal(t, err, assertions.Invalid, "INVALID_SIGNATURE")
+	wantRefusal(t, err, refusal.Invalid, "INVALID_SIGNATURE")
 
 	_, err = h.service.Create(ctx, one.caller(), one.submission(wrong))
-	wantRefusal(t, err, assertions.Invalid, "disputes", "not kept here")
+	wantRefusal(t, err, refusal.Invalid, "disputes", "not kept here")
 
 	wrong.Disputes = ""
 	_, err = h.service.Create(ctx, one.caller(), one.submission(wrong))
-	wantRefusal(t, err, assertions.Invalid, "active", "/supersede")
+	wantRefusal(t, err, refusal.Invalid, "active", "/supersede")
 
 	readOnly := hosted.Caller{Issuer: one.id, Scopes: []hosted.Scope{hosted.ScopeLookup}}
-	var refusal *hosted.Refusal
-	if _, err = h.service.Create(ctx, readOnly, one.submission(wrong)); !errors.As(err, &refusal) ||
-		refusal.Kind != hosted.Forbidden {
+	var refused *refusal.Error
+	if _, err = h.service.Create(ctx, readOnly, one.submission(wrong)); !errors.As(err, &refused) ||
+		refused.Kind != refusal.Forbidden {
 		t.Errorf("a key that may not write: %v", err)
 	}
 }
@@ -298,13 +299,13 @@ func TestWrongHomeWithoutAnAPIKey(t *testing.T) {
 	one, away := h.issuer(), h.issuerOf(other)
 	ctx := context.Background()
 	wantRefusal(t, h.service.CheckPayload(ctx, away.payload(protocol.IssuedBy, artifact(0)).Encode()),
-		assertions.Forbidden, other, "https://"+other)
-	wantRefusal(t, h.service.CheckPayload(ctx, []byte("{}")), assertions.Invalid, "missing")
+		refusal.Forbidden, other, "https://"+other)
+	wantRefusal(t, h.service.CheckPayload(ctx, []byte("{}")), refusal.Invalid, "missing")
 	must(t, h.service.CheckPayload(ctx, one.payload(protocol.IssuedBy, artifact(0)).Encode()))
 	must(t, h.service.CheckPayload(ctx, one.revocation([32]byte{1}, protocol.ActionRevoke).Payload))
 	wantRefusal(t, h.service.CheckPayload(ctx, away.revocation([32]byte{1}, protocol.ActionRevoke).Payload),
-		assertions.Forbidden, other)
-	wantRefusal(t, h.service.CheckPayload(ctx, []byte(`{"action":"UNDO"}`)), assertions.Invalid, "revocation")
+		refusal.Forbidden, other)
+	wantRefusal(t, h.service.CheckPayload(ctx, []byte(`{"action":"UNDO"}`)), refusal.Invalid, "revocation")
 	must(t, h.service.CheckAssertion(ctx, one.mustCreate(protocol.IssuedBy, artifact(0)).State.IDHash))
 	must(t, h.service.CheckAssertion(ctx, [32]byte{9}))
 }
@@ -319,7 +320,7 @@ func TestOneActiveOfAType(t *testing.T) {
 	}
 	_, err := again()
 	id := protocol.AssertionID(first)
-	wantRefusal(t, err, assertions.Invalid, "ISSUED_BY", id, "POST /assertions/"+id+"/supersede", "POST /assertions/"+
+	wantRefusal(t, err, refusal.Invalid, "ISSUED_BY", id, "POST /assertions/"+id+"/supersede", "POST /assertions/"+
 		id+"/revoke")
 	one.mustCreate(protocol.Intent, artifact(0))
 	one.mustCreate(protocol.IssuedBy, artifact(1))
@@ -332,14 +333,14 @@ func TestOneActiveOfAType(t *testing.T) {
 		t.Fatalf("after the revocation: %v", err)
 	}
 	_, err = again()
-	wantRefusal(t, err, assertions.Invalid, protocol.AssertionID(second.State.IDHash))
+	wantRefusal(t, err, refusal.Invalid, protocol.AssertionID(second.State.IDHash))
 	upper := one.payload(protocol.IssuedBy, artifact(1))
 	b := bytes.Replace(upper.Encode(), []byte(hex.EncodeToString(upper.Artifact[:])),
 		[]byte(strings.ToUpper(hex.EncodeToString(upper.Artifact[:]))), 1)
 	_, err = h.service.Create(context.Background(), one.caller(), assertions.Submission{Signed: assertions.Signed{
 		Payload: b, Signature: base64.StdEncoding.EncodeToString(one.signer.sign(b)),
 	}})
-	wantRefusal(t, err, assertions.Invalid, "active ISSUED_BY")
+	wantRefusal(t, err, refusal.Invalid, "active ISSUED_BY")
 }
 
 func TestUpperCaseHashes(t *testing.T) {
@@ -383,7 +384,7 @@ func TestConcurrentCreates(t *testing.T) {
 			won++
 			continue
 		}
-		wantRefusal(t, err, assertions.Invalid, "active")
+		wantRefusal(t, err, refusal.Invalid, "active")
 	}
 	if won != 1 || len(h.lookup(artifact(0)).Assertions) != 1 {
 		t.Errorf("%d writers won", won)
@@ -405,7 +406,7 @@ func TestLateRepetitions(t *testing.T) {
 	}
 	h.clock.advance(2 * time.Minute)
 	_, err = one.create(p)
-	wantRefusal(t, err, assertions.Invalid, "timestamp", "already accepted at "+millis(noon),
+	wantRefusal(t, err, refusal.Invalid, "timestamp", "already accepted at "+millis(noon),
 		protocol.AssertionID(first.State.IDHash))
 }
 
@@ -465,13 +466,13 @@ func TestReferences(t *testing.T) {
 				must(t, err)
 				return
 			}
-			wantRefusal(t, err, assertions.Invalid, c.words...)
+			wantRefusal(t, err, refusal.Invalid, c.words...)
 		})
 	}
 	active := one.payload(protocol.Intent, artifact(0))
 	active.Supersedes = protocol.AssertionID(target)
 	_, err := one.create(active)
-	wantRefusal(t, err, assertions.Invalid, "active", "/supersede", "SUPERSEDE")
+	wantRefusal(t, err, refusal.Invalid, "active", "/supersede", "SUPERSEDE")
 	_, err = one.revoke(target)
 	must(t, err)
 	_, err = one.create(active)
@@ -479,7 +480,7 @@ func TestReferences(t *testing.T) {
 	second := one.payload(protocol.Method, artifact(0))
 	second.Supersedes = protocol.AssertionID(target)
 	_, err = one.create(second)
-	wantRefusal(t, err, assertions.Invalid, "already has a successor")
+	wantRefusal(t, err, refusal.Invalid, "already has a successor")
 }
 
 func TestRevokedKeysSignNothing(t *testing.T) {
@@ -489,7 +490,7 @@ func TestRevokedKeysSignNothing(t *testing.T) {
 	one.draft.Keys[0].RevokedAt = h.clock.Now()
 	one.publish()
 	_, err := one.create(one.payload(protocol.IssuedBy, artifact(0)))
-	wantRefusal(t, err, assertions.Invalid, "KEY_EXPIRED", "revoked at "+h.clock.Now().Format(time.RFC3339),
+	wantRefusal(t, err, refusal.Invalid, "KEY_EXPIRED", "revoked at "+h.clock.Now().Format(time.RFC3339),
 		one.draft.Keys[0].Fingerprint)
 	one.signer = newEd25519(t, 202)
 	one.mustCreate(protocol.IssuedBy, artifact(0))
@@ -508,7 +509,7 @@ func TestNearMisses(t *testing.T) {
 		_, err := h.service.Create(t.Context(), one.caller(), assertions.Submission{Signed: assertions.Signed{
 			Payload: sent, PayloadIsText: true, Signature: base64.StdEncoding.EncodeToString(one.signer.sign(signed)),
 		}})
-		if wantRefusal(t, err, assertions.Invalid, "INVALID_SIGNATURE"); !strings.Contains(err.Error(), want) {
+		if wantRefusal(t, err, refusal.Invalid, "INVALID_SIGNATURE"); !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q: %v", want, err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
 )
@@ -76,17 +77,17 @@ func TestEdit(t *testing.T) {
 
 	patch := assertions.Patch{DisplayName: assertions.Change[string]{Set: true, Value: "x"}}
 	_, err = h.service.Edit(ctx, two.caller(), id, patch)
-	wantRefusal(t, err, assertions.Forbidden, one.id)
+	wantRefusal(t, err, refusal.Forbidden, one.id)
 	_, err = h.service.Edit(ctx, own, [32]byte{8}, patch)
-	wantRefusal(t, err, assertions.NotFound, "assertion_08")
+	wantRefusal(t, err, refusal.NotFound, "assertion_08")
 	_, err = h.service.Edit(ctx, own, id, assertions.Patch{
 		DisplayName: assertions.Change[string]{Set: true, Value: strings.Repeat("x", 201)},
 	})
-	wantRefusal(t, err, assertions.Invalid, "displayName", "200")
+	wantRefusal(t, err, refusal.Invalid, "displayName", "200")
 	_, err = h.service.Edit(ctx, own, id, assertions.Patch{
 		Note: assertions.Change[string]{Set: true, Value: strings.Repeat("ü", 501)},
 	})
-	wantRefusal(t, err, assertions.Invalid, "501", "500")
+	wantRefusal(t, err, refusal.Invalid, "501", "500")
 }
 
 // TestNoKeyIsPublished puts keys into each public text.
@@ -101,7 +102,7 @@ func TestNoKeyIsPublished(t *testing.T) {
 	} {
 		refused := func(where string, err error) {
 			t.Helper()
-			wantRefusal(t, err, assertions.Invalid, kind)
+			wantRefusal(t, err, refusal.Invalid, kind)
 			if strings.Contains(err.Error(), key[20:]) {
 				t.Errorf("%s: the refusal repeats the key: %v", where, err)
 			}
@@ -147,7 +148,7 @@ func TestNoKeyIsPublished(t *testing.T) {
 	in := one.submission(one.payload(protocol.IssuedBy, artifact(1)))
 	in.Metadata.Tags = []string{"mir_" + strings.Repeat("a", 43)}
 	_, err := h.service.Create(ctx, own, in)
-	wantRefusal(t, err, assertions.Invalid, "an API key")
+	wantRefusal(t, err, refusal.Invalid, "an API key")
 	if n := len(h.lookup(artifact(1)).Assertions); n != 0 {
 		t.Errorf("%d assertions were taken", n)
 	}
@@ -164,7 +165,7 @@ func TestContextBesideASignedOne(t *testing.T) {
 	in := one.submission(payload)
 	in.Metadata = protocol.AssertionMetadata{Context: "unsigned"}
 	_, err := h.service.Create(ctx, own, in)
-	wantRefusal(t, err, assertions.Invalid, "the context is signed", "supersede")
+	wantRefusal(t, err, refusal.Invalid, "the context is signed", "supersede")
 
 	in.Metadata = protocol.AssertionMetadata{DisplayName: "a"}
 	made, err := h.service.Create(ctx, own, in)
@@ -181,7 +182,7 @@ func TestContextBesideASignedOne(t *testing.T) {
 			must(t, err)
 			continue
 		}
-		wantRefusal(t, err, assertions.Invalid, "the context is signed", "supersede")
+		wantRefusal(t, err, refusal.Invalid, "the context is signed", "supersede")
 	}
 	b, err := h.service.AppendGet(ctx, nil, id, &own)
 	must(t, err)
@@ -194,7 +195,7 @@ func TestContextBesideASignedOne(t *testing.T) {
 	in = one.submission(successor)
 	in.Metadata = protocol.AssertionMetadata{Context: "unsigned"}
 	_, err = h.service.Supersede(ctx, own, id, one.revocation(id, protocol.ActionSupersede), in)
-	wantRefusal(t, err, assertions.Invalid, "the context is signed")
+	wantRefusal(t, err, refusal.Invalid, "the context is signed")
 }
 
 // TestNotesStayPrivate searches answers and logs for a note.
@@ -257,7 +258,7 @@ func TestParsePatch(t *testing.T) {
 			must(t, err)
 			continue
 		}
-		wantRefusal(t, err, assertions.Invalid, c.words...)
+		wantRefusal(t, err, refusal.Invalid, c.words...)
 	}
 }
 
@@ -339,7 +340,7 @@ func TestLimits(t *testing.T) {
 				c.change(&in, count)
 				_, err := h.service.Create(context.Background(), one.caller(), in)
 				if count > c.most {
-					wantRefusal(t, err, assertions.Invalid, c.words...)
+					wantRefusal(t, err, refusal.Invalid, c.words...)
 				} else if err != nil {
 					t.Errorf("the limit %d: the edit gives %v, want no error", count, err)
 				}
@@ -349,10 +350,10 @@ func TestLimits(t *testing.T) {
 	in := one.submission(one.payload(protocol.Method, artifact(0)))
 	in.Metadata.Tags = []string{""}
 	_, err := h.service.Create(context.Background(), one.caller(), in)
-	wantRefusal(t, err, assertions.Invalid, "tag")
+	wantRefusal(t, err, refusal.Invalid, "tag")
 	in.Metadata = protocol.AssertionMetadata{DisplayName: "a\nb"}
 	_, err = h.service.Create(context.Background(), one.caller(), in)
-	wantRefusal(t, err, assertions.Invalid, "displayName", "control")
+	wantRefusal(t, err, refusal.Invalid, "displayName", "control")
 }
 
 // logged appends revoked assertions of an issuer without the home's checks, which is much faster.
@@ -386,7 +387,7 @@ func TestEditsAreBounded(t *testing.T) {
 			must(t, err)
 			continue
 		}
-		wantRefusal(t, err, assertions.Invalid, "100")
+		wantRefusal(t, err, refusal.Invalid, "100")
 	}
 	_, err := h.service.Edit(context.Background(), one.caller(), id, assertions.Patch{
 		Note: assertions.Change[string]{Set: true, Value: "still"},

@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/services/issuers"
@@ -346,18 +347,18 @@ func decode[T any](t testing.TB, b []byte) (v T) {
 
 // wantRefusal checks that an error is a refusal of the kind, and that its message and hint contain
 // all the words.
-func wantRefusal(t testing.TB, err error, kind assertions.Kind, words ...string) {
+func wantRefusal(t testing.TB, err error, kind refusal.Kind, words ...string) {
 	t.Helper()
-	var refusal *assertions.Refusal
+	var refused *refusal.Error
 	var parser *protocol.Error
 	var text string
 	switch {
-	case errors.As(err, &refusal) && refusal.Kind == kind:
-		text = string(refusal.Code) + " " + refusal.Message + "\n" + refusal.Hint
-		if refusal.Hint == "" && kind != assertions.Invalid {
+	case errors.As(err, &refused) && refused.Kind == kind:
+		text = refused.Code + " " + refused.Message + "\n" + refused.Hint
+		if refused.Hint == "" && kind != refusal.Invalid {
 			t.Errorf("no hint: %v", err)
 		}
-	case errors.As(err, &parser) && kind == assertions.Invalid:
+	case errors.As(err, &parser) && kind == refusal.Invalid:
 		text = string(parser.Code) + " " + parser.Message + "\n" + parser.Hint
 	default:
 		t.Errorf("the error %v (%T) is no refusal of the kind %d", err, err, kind)

@@ -14,7 +14,7 @@ import (
 // AppendGet appends one assertion with its proof: the records, and their receipts from the home's
 // log. Anybody who has the home's key can check it offline (package proof). If the caller is the
 // issuer and this node is its home, the answer has the note. For an unknown assertion the error is
-// a *Refusal, and for a withheld one a *withholding.Error.
+// a refusal, and for a withheld one a *withholding.Error.
 func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error) {
 	state, err := s.known(ctx, id)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller
 	return append(b, '}'), nil
 }
 
-// known returns an assertion, or the *Refusal for one that is not held.
+// known returns an assertion, or the refusal for one that is not held.
 func (s *Service) known(ctx context.Context, id [32]byte) (*store.AssertionState, error) {
 	state, err := s.held(ctx, id)
 	if err == nil && state == nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/assertions/proof"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
 )
@@ -85,7 +86,7 @@ func TestProofs(t *testing.T) {
 		}
 	}
 	_, err = h.service.AppendGet(context.Background(), nil, [32]byte{1}, nil)
-	wantRefusal(t, err, assertions.NotFound, protocol.AssertionID([32]byte{1}))
+	wantRefusal(t, err, refusal.NotFound, protocol.AssertionID([32]byte{1}))
 }
 
 // TestBundleFile checks that bundleFile is up to date; go test -update writes it.

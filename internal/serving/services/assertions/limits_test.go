@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
 )
@@ -15,7 +16,7 @@ func TestLimitsAboutOneFile(t *testing.T) {
 	one.logged(assertions.MaxOfIssuer-1, artifact(0))
 	one.mustCreate(protocol.Method, artifact(0))
 	_, err := one.create(one.payload(protocol.Intent, artifact(0)))
-	wantRefusal(t, err, assertions.Invalid, "32", "revoked ones included")
+	wantRefusal(t, err, refusal.Invalid, "32", "revoked ones included")
 	one.mustCreate(protocol.Intent, artifact(1))
 
 	for range 15 { // 512 in total: the rest is reserved for issuers with few assertions
@@ -36,7 +37,7 @@ func TestLimitsAboutOneFile(t *testing.T) {
 		}
 	}
 	_, err = last.supersede(method, ninth)
-	wantRefusal(t, err, assertions.Invalid, "520", "reserved for issuers with fewer than 8")
+	wantRefusal(t, err, refusal.Invalid, "520", "reserved for issuers with fewer than 8")
 	_, err = last.revoke(method)
 	must(t, err)
 
@@ -45,7 +46,7 @@ func TestLimitsAboutOneFile(t *testing.T) {
 	}
 	latest := h.issuer()
 	_, err = latest.create(latest.payload(protocol.NotIssuedBy, artifact(0)))
-	wantRefusal(t, err, assertions.Invalid, "616", "reserved for issuers that have verified a domain", "verify-domain")
+	wantRefusal(t, err, refusal.Invalid, "616", "reserved for issuers that have verified a domain", "verify-domain")
 	if a := h.lookup(artifact(0)); len(a.Assertions) != assertions.MaxShownOfHome || !a.Truncated {
 		t.Errorf("%d shown", len(a.Assertions))
 	}
@@ -90,7 +91,7 @@ func TestOneIssuerDoesNotHideAnother(t *testing.T) {
 	}
 	for _, cursor := range []string{"x", h.lookup(artifact(0)).Cursor} {
 		_, err := h.service.AppendLookup(context.Background(), nil, artifact(1), cursor)
-		wantRefusal(t, err, assertions.Invalid, "cursor")
+		wantRefusal(t, err, refusal.Invalid, "cursor")
 	}
 }
 

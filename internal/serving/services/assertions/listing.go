@@ -44,7 +44,7 @@ func (l *Listing) listed() []store.ListedIssuer {
 // It leaves out what an old home logged after the issuer had moved away, which does not speak for the
 // issuer. It also leaves out assertions that are withheld as a whole, because the list that has one
 // would reveal its type: see [Service.WithheldOf]. A page may therefore be short although it has a
-// cursor. A cursor of another list is a *Refusal.
+// cursor. A cursor of another list is a refusal.
 func (s *Service) Listed(ctx context.Context, l Listing) (_ []client.Assertion, next string, err error) {
 	p := s.openTypedPage()
 	defer s.closePage(p)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -244,9 +245,9 @@ func TestLargeAnswersEnd(t *testing.T) {
 		t.Errorf("alone: %d shown", len(a.Assertions))
 	}
 	_, err = h.service.AppendBatch(context.Background(), nil, append(hashes, artifact(0)))
-	wantRefusal(t, err, assertions.Invalid, "101", "100")
+	wantRefusal(t, err, refusal.Invalid, "101", "100")
 	_, err = h.service.AppendBatch(context.Background(), nil, nil)
-	wantRefusal(t, err, assertions.Invalid, "0 hashes")
+	wantRefusal(t, err, refusal.Invalid, "0 hashes")
 }
 
 func TestUnknownIssuers(t *testing.T) {
@@ -314,12 +315,12 @@ func TestList(t *testing.T) {
 		}
 	}
 	_, err := h.service.AppendList(ctx, nil, protocol.IssuerID(home, "ffffffffffffffffffffffffffffffff"), 1, "", nil)
-	wantRefusal(t, err, assertions.NotFound, "issuer")
+	wantRefusal(t, err, refusal.NotFound, "issuer")
 	cursor := *list(2, "", nil).NextCursor
 	_, err = h.service.AppendList(ctx, nil, two.id, 2, cursor, nil)
-	wantRefusal(t, err, assertions.Invalid, "cursor")
+	wantRefusal(t, err, refusal.Invalid, "cursor")
 	for _, limit := range []int{0, assertions.MaxListed + 1} {
 		_, err = h.service.AppendList(ctx, nil, one.id, limit, "", nil)
-		wantRefusal(t, err, assertions.Invalid, "limit")
+		wantRefusal(t, err, refusal.Invalid, "limit")
 	}
 }

@@ -37,7 +37,7 @@ var patchMembers = []string{"displayName", "originalFilename", "artifactMimeType
 	"context", "note"}
 
 // ParsePatch parses an edit: an object of the members that change, where null removes one. Edit
-// checks the values. The error is a *Refusal.
+// checks the values. The error is a refusal.
 func ParsePatch(body []byte) (Patch, error) {
 	var p Patch
 	if len(body) > MaxPatchBytes {

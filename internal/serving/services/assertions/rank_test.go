@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"mirnode/client"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
@@ -293,7 +294,7 @@ func TestFiltersAreExact(t *testing.T) {
 		"domain": {Domain: "https://herald.test"}, "issuer": {Issuer: "herald"}, "cursor": {Domain: "herald.test"},
 	} {
 		_, err := h.service.AppendLookupFiltered(t.Context(), nil, file, f, cursor)
-		wantRefusal(t, err, assertions.Invalid, word)
+		wantRefusal(t, err, refusal.Invalid, word)
 	}
 }
 
@@ -361,8 +362,8 @@ func TestOthersCannotTakeTheRoomOfAVerifiedDomain(t *testing.T) {
 		h.flush()
 	}
 	crowdTo(590)
-	wantRefusal(t, fill(h.crowd(3, ""), file), assertions.Invalid, "600", "verified a domain")
-	wantRefusal(t, fill(h.crowd(6, "s%d.herald.test"), file), assertions.Invalid, "a subdomain of herald.test", "32")
+	wantRefusal(t, fill(h.crowd(3, ""), file), refusal.Invalid, "600", "verified a domain")
+	wantRefusal(t, fill(h.crowd(6, "s%d.herald.test"), file), refusal.Invalid, "a subdomain of herald.test", "32")
 	must(t, fill([]*issuer{h.issuerWithDomain("herald.test"), h.issuerWithDomain("news.post.test")}, file))
 	if n := count(); n != 600+32+16 {
 		t.Errorf("the home has %d assertions about the file", n)
@@ -373,6 +374,6 @@ func TestOthersCannotTakeTheRoomOfAVerifiedDomain(t *testing.T) {
 
 	crowdTo(store.MaxKeptOfHome / 2)
 	last := h.issuerWithDomain("last.test")
-	wantRefusal(t, fill([]*issuer{last}, file), assertions.Invalid, "first NOT_ISSUED_BY")
+	wantRefusal(t, fill([]*issuer{last}, file), refusal.Invalid, "first NOT_ISSUED_BY")
 	last.mustCreate(protocol.NotIssuedBy, file)
 }

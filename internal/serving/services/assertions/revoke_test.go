@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -21,19 +22,19 @@ func TestRevoke(t *testing.T) {
 	ctx := context.Background()
 
 	_, err := h.service.Revoke(ctx, two.caller(), id, one.revocation(id, protocol.ActionRevoke))
-	wantRefusal(t, err, assertions.Forbidden, one.id, two.id)
+	wantRefusal(t, err, refusal.Forbidden, one.id, two.id)
 	_, err = h.service.Revoke(ctx, two.caller(), id, two.revocation(id, protocol.ActionRevoke))
-	wantRefusal(t, err, assertions.Forbidden, "DISPUTE")
+	wantRefusal(t, err, refusal.Forbidden, "DISPUTE")
 	forged := one.revocation(id, protocol.ActionRevoke)
 	forged.Signature = two.revocation(id, protocol.ActionRevoke).Signature
 	_, err = h.service.Revoke(ctx, one.caller(), id, forged)
-	wantRefusal(t, err, assertions.Invalid, "INVALID_SIGNATURE")
+	wantRefusal(t, err, refusal.Invalid, "INVALID_SIGNATURE")
 	_, err = h.service.Revoke(ctx, one.caller(), [32]byte{5}, one.revocation(id, protocol.ActionRevoke))
-	wantRefusal(t, err, assertions.Invalid, "path")
+	wantRefusal(t, err, refusal.Invalid, "path")
 	_, err = h.service.Revoke(ctx, one.caller(), [32]byte{5}, one.revocation([32]byte{5}, protocol.ActionRevoke))
-	wantRefusal(t, err, assertions.NotFound, protocol.AssertionID([32]byte{5}))
+	wantRefusal(t, err, refusal.NotFound, protocol.AssertionID([32]byte{5}))
 	_, err = h.service.Revoke(ctx, one.caller(), id, one.revocation(id, protocol.ActionSupersede))
-	wantRefusal(t, err, assertions.Invalid, "SUPERSEDE", "/supersede")
+	wantRefusal(t, err, refusal.Invalid, "SUPERSEDE", "/supersede")
 	if h.lookup(artifact(0)).Assertions[0].Revoked {
 		t.Fatal("revoked by a refused call")
 	}
@@ -108,7 +109,7 @@ func TestSupersede(t *testing.T) {
 			p, r := successor(), one.revocation(id, protocol.ActionSupersede)
 			c.change(p, &r)
 			_, err := h.service.Supersede(ctx, one.caller(), id, r, one.submission(p))
-			wantRefusal(t, err, assertions.Invalid, c.words...)
+			wantRefusal(t, err, refusal.Invalid, c.words...)
 			if h.lookup(artifact(0)).Assertions[0].Revoked {
 				t.Fatal("revoked by a refused call")
 			}
@@ -117,7 +118,7 @@ func TestSupersede(t *testing.T) {
 	forged := one.submission(successor())
 	forged.Signature = base64.StdEncoding.EncodeToString(make([]byte, 64))
 	_, err := h.service.Supersede(ctx, one.caller(), id, one.revocation(id, protocol.ActionSupersede), forged)
-	wantRefusal(t, err, assertions.Invalid, "INVALID_SIGNATURE")
+	wantRefusal(t, err, refusal.Invalid, "INVALID_SIGNATURE")
 
 	made, err := one.supersede(id, successor())
 	must(t, err)
@@ -138,15 +139,15 @@ func TestSupersede(t *testing.T) {
 	}
 	h.clock.advance(time.Second)
 	_, err = one.supersede(id, successor())
-	wantRefusal(t, err, assertions.Invalid, "superseded by "+newer.ID)
+	wantRefusal(t, err, refusal.Invalid, "superseded by "+newer.ID)
 	_, err = one.revoke(id)
-	wantRefusal(t, err, assertions.Invalid, "superseded", "/assertions/"+newer.ID+"/revoke")
+	wantRefusal(t, err, refusal.Invalid, "superseded", "/assertions/"+newer.ID+"/revoke")
 
 	other := one.mustCreate(protocol.Method, artifact(0)).State.IDHash
 	h.clock.advance(time.Second)
 	clash := one.payload(protocol.IssuedBy, artifact(0))
 	_, err = one.supersede(other, clash)
-	wantRefusal(t, err, assertions.Invalid, newer.ID, "active")
+	wantRefusal(t, err, refusal.Invalid, newer.ID, "active")
 	_, err = one.supersede(other, one.payload(protocol.NotIssuedBy, artifact(0)))
 	must(t, err) // a successor may have another type
 }
@@ -178,7 +179,7 @@ func TestRevokeSuperseded(t *testing.T) {
 	must(t, err)
 	for _, id := range [][32]byte{first, second.State.IDHash} {
 		_, err = one.revoke(id)
-		wantRefusal(t, err, assertions.Invalid, protocol.AssertionID(id), "/assertions/"+
+		wantRefusal(t, err, refusal.Invalid, protocol.AssertionID(id), "/assertions/"+
 			protocol.AssertionID(third.State.IDHash)+"/revoke")
 	}
 	_, err = one.revoke(third.State.IDHash)
@@ -249,7 +250,7 @@ func TestWritesAskForPermission(t *testing.T) {
 	p.Supersedes = protocol.AssertionID(id)
 	h.clock.advance(time.Second)
 	_, err = s.Supersede(ctx, one.caller(), id, one.revocation(id, protocol.ActionSupersede), one.submission(p))
-	wantRefusal(t, err, assertions.Invalid, "active NOT_ISSUED_BY")
+	wantRefusal(t, err, refusal.Invalid, "active NOT_ISSUED_BY")
 	_, err = s.Revoke(ctx, one.caller(), id, one.revocation(id, protocol.ActionRevoke))
 	must(t, err)
 	want := map[hosted.Action]int{hosted.ActionDeny: 2, hosted.ActionCreate: 1, hosted.ActionEdit: 1,

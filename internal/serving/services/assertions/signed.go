@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf16"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
@@ -108,7 +109,7 @@ func (in *Signed) verify(issuer *protocol.Issuer, now time.Time) (*proven, error
 		}
 	}
 	if revoked != nil {
-		return nil, &Refusal{Kind: Invalid, Code: protocol.KeyExpired,
+		return nil, &refusal.Error{Kind: refusal.Invalid, Code: string(protocol.KeyExpired),
 			Message: fmt.Sprintf("the signature is valid, but its key %s was revoked at %s",
 				revoked.Fingerprint, revoked.RevokedAt.UTC().Format(time.RFC3339)),
 			Hint: "sign with one of the issuer's valid keys; GET /issuers/" + issuer.ID + " lists them"}
@@ -116,7 +117,7 @@ func (in *Signed) verify(issuer *protocol.Issuer, now time.Time) (*proven, error
 	if unreadable != nil && len(keys) == 1 {
 		return nil, unreadable
 	}
-	return nil, &Refusal{Kind: Invalid, Code: protocol.InvalidSignature,
+	return nil, &refusal.Error{Kind: refusal.Invalid, Code: string(protocol.InvalidSignature),
 		Message: "the payload was not signed with " + in.signers(issuer) + in.nearMiss(keys),
 		Hint: "sign the payload's canonical JSON (sorted members, no white space), or send the payload as a " +
 			"string holding exactly the bytes that you signed; the signature is base64. " +
@@ -137,7 +138,7 @@ func (in *Signed) keys(issuer *protocol.Issuer) ([]protocol.IssuerKey, error) {
 	if in.KeyFingerprint != "" {
 		key, ok := issuer.Key(strings.ToLower(in.KeyFingerprint))
 		if !ok {
-			return nil, &Refusal{Kind: Invalid, Code: protocol.KeyNotFound, Hint: register,
+			return nil, &refusal.Error{Kind: refusal.Invalid, Code: string(protocol.KeyNotFound), Hint: register,
 				Message: "the issuer has no key with the fingerprint " + untrusted.Quote(in.KeyFingerprint)}
 		}
 		if algorithm != "" && algorithm != key.Algorithm {
@@ -157,7 +158,8 @@ func (in *Signed) keys(issuer *protocol.Issuer) ([]protocol.IssuerKey, error) {
 		if len(issuer.Keys) > 0 {
 			what = "the issuer has no key with the algorithm " + untrusted.Quote(in.Algorithm)
 		}
-		return nil, &Refusal{Kind: Invalid, Code: protocol.KeyNotFound, Message: what, Hint: register}
+		return nil, &refusal.Error{Kind: refusal.Invalid, Code: string(protocol.KeyNotFound), Message: what,
+			Hint: register}
 	}
 	return keys, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/strictjson"
 	"mirnode/internal/base/untrusted"
 	"mirnode/internal/reading/position"
@@ -27,7 +28,7 @@ type Verified struct {
 
 // Verify checks a signed payload without storing it. It uses the issuer's record that this node
 // holds, whatever the issuer's home. The time that counts is when the home accepted the assertion
-// if it is held here, else now. A *Refusal or a *[protocol.Error] is the result of the check, and
+// if it is held here, else now. A refusal or a *[protocol.Error] is the result of the check, and
 // the returned Verified then has what was found until that point. Other errors are those of the
 // store and the context.
 func (s *Service) Verify(ctx context.Context, in Signed) (v Verified, err error) {
@@ -50,15 +51,17 @@ func (s *Service) Verify(ctx context.Context, in Signed) (v Verified, err error)
 		return v, err
 	}
 	if state == nil {
-		return v, &Refusal{
-			Kind: NotFound, Code: protocol.KeyNotFound, Message: "no issuer " + untrusted.Quote(payload.issuer) +
+		return v, &refusal.Error{
+			Kind: refusal.NotFound, Code: string(protocol.KeyNotFound),
+			Message: "no issuer " + untrusted.Quote(payload.issuer) +
 				" is known here", Hint: "check issuerId, or ask the issuer's home node",
 		}
 	}
 	v.Issuer = state.Record
 	if n := len(v.Issuer.Keys); in.KeyFingerprint == "" && n > maxTried {
-		return v, &Refusal{
-			Kind: Invalid, Message: fmt.Sprintf("the issuer has %d keys, and the request does not say which one signed",
+		return v, &refusal.Error{
+			Kind: refusal.Invalid,
+			Message: fmt.Sprintf("the issuer has %d keys, and the request does not say which one signed",
 				n),
 			Hint: "send keyFingerprint; GET /issuers/" + v.Issuer.ID + " lists the keys",
 		}
@@ -71,7 +74,7 @@ func (s *Service) Verify(ctx context.Context, in Signed) (v Verified, err error)
 	declared := state.Keyring(state.Domain, v.Key.Fingerprint).StolenSince(v.Key.Fingerprint)
 	v.Key.CompromisedAt = position.Redate(v.Key.CompromisedAt, declared, v.Key.RevokedAt)
 	if payload.at.Sub(v.VerifiedAt).Abs() > protocol.AssertionSkew+protocol.AssertionSlack {
-		return v, &Refusal{Kind: Invalid, Code: protocol.ClaimExpired,
+		return v, &refusal.Error{Kind: refusal.Invalid, Code: string(protocol.ClaimExpired),
 			Message: "the signature is valid, but the timestamp is too far from the time of " +
 				"the check: " + payload.timestamp,
 			Hint: "no node would accept it now, so sign again with the current time"}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
 )
@@ -39,16 +40,16 @@ func TestVerify(t *testing.T) {
 		t.Errorf("the verdict is %+v, want the held assertion, verified at noon", j)
 	}
 	_, err = h.service.Verify(ctx, revocation)
-	wantRefusal(t, err, assertions.Invalid, "CLAIM_EXPIRED")
+	wantRefusal(t, err, refusal.Invalid, "CLAIM_EXPIRED")
 	j, err = h.service.Verify(ctx, one.revocation(id, protocol.ActionRevoke))
 	must(t, err)
 	if j.Kind != protocol.KindRevocation || j.ID != id {
 		t.Errorf("the verdict is %+v, want the revocation of that assertion", j)
 	}
 	_, err = h.service.Verify(ctx, signed(unknown))
-	wantRefusal(t, err, assertions.NotFound, "KEY_NOT_FOUND", unknown.id)
+	wantRefusal(t, err, refusal.NotFound, "KEY_NOT_FOUND", unknown.id)
 	forged := signed(one)
 	forged.Signature = signed(away).Signature
 	_, err = h.service.Verify(ctx, forged)
-	wantRefusal(t, err, assertions.Invalid, "INVALID_SIGNATURE")
+	wantRefusal(t, err, refusal.Invalid, "INVALID_SIGNATURE")
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/withholding"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/services/issuers"
@@ -156,7 +157,7 @@ func (s *Service) checkReason(r *protocol.Revocation, state *store.AssertionStat
 	}
 	const hint = "sign the revocation again without a reason"
 	err := s.hosted.May(r.IssuerID, hosted.ActionGiveReason)
-	if refused, ok := errors.AsType[*hosted.Refusal](err); ok {
+	if refused, ok := errors.AsType[*refusal.Error](err); ok {
 		return forbidden(hint, "%s", refused.Message)
 	}
 	if err != nil {

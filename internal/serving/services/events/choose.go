@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 
@@ -14,7 +15,7 @@ type Publishes func(ctx context.Context, domain, fingerprint string) (bool, erro
 
 // Choose returns what signs for a domain of an issuer, and the place in its Keys of the key to sign
 // with: the newest one that the domain publishes. The first successful call makes the subject
-// secret final. Errors are those of [Service.Signer], a Refusal with the code KEY_NOT_FOUND if the
+// secret final. Errors are those of [Service.Signer], a refusal with the code KEY_NOT_FOUND if the
 // domain publishes none of the keys, and that of publishes if none of them can be looked up.
 func (s *Service) Choose(
 	ctx context.Context, issuer, domain string, publishes Publishes,
@@ -102,8 +103,8 @@ func (s *Signer) Explain(err error, key int) error {
 }
 
 func (s *Signer) notPublished(key int) error {
-	return &Refusal{
-		Kind: Forbidden, Code: protocol.KeyNotFound,
+	return &refusal.Error{
+		Kind: refusal.Forbidden, Code: string(protocol.KeyNotFound),
 		Message: "nothing was signed: " + s.Domain + " does not publish the key that signs its events",
 		Hint: "publish the TXT record " + s.Keys[key].Name + " with the value " + s.Keys[key].Value +
 			"; a new record can take a few minutes to appear",

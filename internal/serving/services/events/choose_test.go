@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/events"
 	"mirnode/protocol"
 )
@@ -47,13 +48,13 @@ func TestChooseFollowsWhatTheDomainPublishes(t *testing.T) {
 	}
 	published[old] = false
 	_, err = choose()
-	if refusal, ok := errors.AsType[*events.Refusal](err); !ok || refusal.Code != protocol.KeyNotFound {
+	if refused, ok := errors.AsType[*refusal.Error](err); !ok || refused.Code != string(protocol.KeyNotFound) {
 		t.Errorf("before the key is published: %v", err)
 	}
 	published[old] = true
 	wantChosen("once the key is published", old)
 	wantKind(t, "another secret after the first choice",
-		s.ImportSecret(t.Context(), issuer, domain, "another secret of enough bytes"), events.Forbidden)
+		s.ImportSecret(t.Context(), issuer, domain, "another secret of enough bytes"), refusal.Forbidden)
 
 	if err := s.Rotate(t.Context(), issuer, domain); err != nil {
 		t.Fatal(err)

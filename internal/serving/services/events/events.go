@@ -21,8 +21,8 @@
 // # API
 //
 // [Open] returns a [Service]. [Service.Choose] returns what makes claims of events, and the key to
-// sign them with. A [*Refusal] is a decision on a call; other errors are faults of the store. A
-// missing or wrong master key is a Refusal of kind [Sealed], and keeps nothing else from working.
+// sign them with. A refusal is a decision on a call; other errors are faults of the store. A
+// missing or wrong master key is a refusal of kind Unavailable, and keeps nothing else from working.
 package events
 
 import (
@@ -36,8 +36,8 @@ import (
 	"time"
 
 	"mirnode/internal/base/masterkey"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore"
-	"mirnode/protocol"
 )
 
 // Store is the part of a *store.Store that a Service uses.
@@ -57,31 +57,6 @@ type Options struct {
 	Now       func() time.Time // nil: time.Now
 	// Revocations records removed keys, so that a restore cannot bring them back; may be nil.
 	Revocations *restore.Journal
-}
-
-// Kind is the kind of a [Refusal].
-type Kind int
-
-// The kinds, with the HTTP status of each.
-const (
-	Invalid   Kind = iota + 1 // 400: the input is invalid
-	Forbidden                 // 403: not now
-	NotFound                  // 404: the node keeps nothing for this domain
-	Sealed                    // 503: the master key is missing, or another one
-)
-
-// Refusal is a decision against a call. The caller may read all of it.
-type Refusal struct {
-	Kind          Kind
-	Message, Hint string
-	Code          protocol.Code // "" where the protocol has no code for it
-}
-
-// Error returns the message without the hint.
-func (r *Refusal) Error() string { return r.Message }
-
-func refuse(kind Kind, hint, format string, args ...any) *Refusal {
-	return &Refusal{Kind: kind, Message: fmt.Sprintf(format, args...), Hint: hint}
 }
 
 // warnEvery is the shortest time between two log lines about the master key.
@@ -246,9 +221,12 @@ func (s *Service) master() (*masterkey.Sealer, error) {
 	return s.sealer, nil
 }
 
-var errSealed = refuse(Sealed, "ask the node's operator, who will find the cause in the node's log. Nothing is lost "+
-	"if there is a copy of the key",
-	"the node cannot open its signing keys, because its master key is missing or wrong")
+var errSealed = &refusal.Error{
+	Kind: refusal.Unavailable, RetryAfter: time.Minute,
+	Message: "the node cannot open its signing keys, because its master key is missing or wrong",
+	Hint: "ask the node's operator, who will find the cause in the node's log. Nothing is lost " +
+		"if there is a copy of the key",
+}
 
 // warn logs a fault of the master key, at most once a minute. The caller holds mu.
 func (s *Service) warn(what string, err error) {
@@ -315,7 +293,7 @@ func (s *Service) change(ctx context.Context, at place, edit func(*stored) error
 		delete(fresh.Domains, at.domain)
 	}
 	if len(fresh.Domains) > maxDomains {
-		return refuse(Forbidden, "create another issuer for further domains",
+		return refusal.New(refusal.Forbidden, "create another issuer for further domains",
 			"the node keeps keys for at most %d domains per issuer", maxDomains)
 	}
 	value, err := fresh.encode()

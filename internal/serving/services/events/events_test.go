@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/events"
 	"mirnode/protocol"
 )
@@ -53,9 +54,9 @@ func sign(t *testing.T, s *events.Service) *protocol.Claim {
 	return claim
 }
 
-func wantKind(t *testing.T, what string, err error, kind events.Kind) {
+func wantKind(t *testing.T, what string, err error, kind refusal.Kind) {
 	t.Helper()
-	if refusal, ok := errors.AsType[*events.Refusal](err); !ok || refusal.Kind != kind || refusal.Hint == "" {
+	if refused, ok := errors.AsType[*refusal.Error](err); !ok || refused.Kind != kind || refused.Hint == "" {
 		t.Errorf("%s: %v, want a refusal of kind %d", what, err, kind)
 	}
 }
@@ -117,9 +118,9 @@ func TestMasterKey(t *testing.T) {
 		t.Errorf("the log does not say that the key is missing: %s", log)
 	}
 	_, err = s.Signer(issuer, domain)
-	wantKind(t, "without the key", err, events.Sealed)
-	wantKind(t, "a try without the key", s.TryKey(), events.Sealed)
-	wantKind(t, "another domain without the key", s.Begin(t.Context(), issuer, "other.example"), events.Sealed)
+	wantKind(t, "without the key", err, refusal.Unavailable)
+	wantKind(t, "a try without the key", s.TryKey(), refusal.Unavailable)
+	wantKind(t, "another domain without the key", s.Begin(t.Context(), issuer, "other.example"), refusal.Unavailable)
 	if _, err := os.Stat(file); err == nil {
 		t.Fatal("a lost key was replaced")
 	}
@@ -149,7 +150,7 @@ func TestMasterKey(t *testing.T) {
 	log.Reset()
 	s = open()
 	_, err = s.Signer(issuer, domain)
-	wantKind(t, "with another key", err, events.Sealed)
+	wantKind(t, "with another key", err, refusal.Unavailable)
 	if !strings.Contains(log.String(), "a different master key") {
 		t.Errorf("the log does not say that the key is another: %s", log)
 	}
@@ -157,7 +158,7 @@ func TestMasterKey(t *testing.T) {
 	if err := s.Withdraw(t.Context(), issuer); err != nil {
 		t.Fatal(err)
 	}
-	wantKind(t, "without the secret", s.Begin(t.Context(), issuer, domain), events.Sealed)
+	wantKind(t, "without the secret", s.Begin(t.Context(), issuer, domain), refusal.Unavailable)
 	if err := errors.Join(s.ImportSecret(t.Context(), issuer, domain, secret), s.Begin(t.Context(), issuer, domain)); err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +180,7 @@ func TestBounds(t *testing.T) {
 		}
 		err = s.Begin(t.Context(), issuer, strings.Repeat("a", i+1)+".example")
 	}
-	wantKind(t, "too many domains", err, events.Forbidden)
+	wantKind(t, "too many domains", err, refusal.Forbidden)
 	if err := s.Withdraw(t.Context(), issuer); err != nil || len(kept) != 0 {
 		t.Errorf("after the withdrawal: %v, %d documents", err, len(kept))
 	}
@@ -191,5 +192,5 @@ func TestKeyOfOthers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantKind(t, "the beginning", s.Begin(t.Context(), issuer, domain), events.Sealed)
+	wantKind(t, "the beginning", s.Begin(t.Context(), issuer, domain), refusal.Unavailable)
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 
@@ -118,7 +119,7 @@ func (s *Service) Rotate(ctx context.Context, issuer, domain string) error {
 	return s.change(ctx, at, func(kept *stored) error {
 		switch n := len(kept.Keys); {
 		case n == 0:
-			return noKey(issuer, domain)
+			return noKey(refusal.NotFound, issuer, domain)
 		case kept.Keys[n-1].Seen.IsZero():
 			return nil
 		}
@@ -139,7 +140,7 @@ func (s *Service) Succession(issuer, domain string, network protocol.Network) (*
 }
 
 // SignNotice signs a compromise notice with the oldest of an issuer's keys that the draft's domain was last
-// seen to publish, other than the reported key. The error is a [*Refusal] if there is no such key, and a
+// seen to publish, other than the reported key. The error is a refusal if there is no such key, and a
 // [*protocol.Error] for an invalid draft.
 func (s *Service) SignNotice(issuer string, draft protocol.KeyCompromiseDraft) (*protocol.KeyCompromise, error) {
 	signer, err := s.Signer(issuer, draft.Domain)
@@ -151,12 +152,13 @@ func (s *Service) SignNotice(issuer string, draft protocol.KeyCompromiseDraft) (
 			return draft.Sign(signer.private[i])
 		}
 	}
-	return nil, refuse(NotFound, "publish the record of your key for events, or sign the report with another key",
+	return nil, refusal.New(refusal.NotFound,
+		"publish the record of your key for events, or sign the report with another key",
 		"%s publishes no key for events that could sign this report", draft.Domain)
 }
 
-func noKey(issuer, domain string) *Refusal {
-	return refuse(NotFound, "begin with POST /issuers/"+issuer+"/events/key, which returns the TXT record to publish",
+func noKey(kind refusal.Kind, issuer, domain string) error {
+	return refusal.New(kind, "begin with POST /issuers/"+issuer+"/events/key, which returns the TXT record to publish",
 		"the node keeps no signing key for %s", domain)
 }
 
@@ -230,7 +232,7 @@ func (s *Service) ExportSecret(issuer, domain string) (string, error) {
 	at := place{issuer, domain}
 	kept := s.stored(at)
 	if kept == nil || len(kept.Secret) == 0 {
-		return "", noKey(issuer, domain)
+		return "", noKey(refusal.NotFound, issuer, domain)
 	}
 	secret, err := s.unseal(kept.Secret, at, "secret")
 	return string(secret), err
@@ -242,18 +244,19 @@ func (s *Service) ExportSecret(issuer, domain string) (string, error) {
 func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret string) error {
 	secret = strings.TrimRight(secret, "\r\n") // as `mir subject` reads a file
 	if len(secret) < minSecret || len(secret) > maxSecret || !utf8.ValidString(secret) {
-		return refuse(Invalid, "if the domain has signed claims, send the secret that it used, because a new one "+
-			"gives every user another subject; otherwise create one with `openssl rand -hex 32`",
-			"a subject secret must be %d to %d bytes of text",
-			minSecret, maxSecret)
+		return refusal.New(refusal.Invalid,
+			"if the domain has signed claims, send the secret that it used, "+
+				"because a new one gives every user another subject; otherwise create one with `openssl rand -hex 32`",
+			"a subject secret must be %d to %d bytes of text", minSecret, maxSecret)
 	}
 	at := place{issuer, domain}
 	return s.change(ctx, at, func(kept *stored) error {
 		if kept.Used && len(kept.Secret) > 0 {
 			present, err := s.unseal(kept.Secret, at, "secret")
 			if err == nil && !bytes.Equal(present, []byte(secret)) {
-				return refuse(Forbidden, "people would get different subjects, which would split their history; "+
-					"export the current secret with POST /issuers/"+issuer+"/events/subject-secret/export",
+				return refusal.New(refusal.Forbidden,
+					"people would get different subjects, which would split their history; "+
+						"export the current secret with POST /issuers/"+issuer+"/events/subject-secret/export",
 					"events have been signed with a different subject secret")
 			}
 			if err == nil {

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"mirnode/internal/base/nearest"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/userid"
 	"mirnode/protocol"
 )
@@ -39,8 +40,8 @@ type Signer struct {
 	secret  []byte
 }
 
-// Signer returns what signs for a domain of an issuer. Errors are a Refusal (Forbidden if there
-// is no key, Sealed).
+// Signer returns what signs for a domain of an issuer. Errors are a refusal (Forbidden if there
+// is no key, Unavailable without the master key).
 func (s *Service) Signer(issuer, domain string) (*Signer, error) {
 	at := place{issuer, domain}
 	s.mu.RLock()
@@ -56,9 +57,7 @@ func (s *Service) Signer(issuer, domain string) (*Signer, error) {
 func (s *Service) open(at place) (*Signer, error) {
 	kept := s.stored(at)
 	if kept == nil || len(kept.Keys) == 0 {
-		refusal := noKey(at.issuer, at.domain)
-		refusal.Kind = Forbidden
-		return nil, refusal
+		return nil, noKey(refusal.Forbidden, at.issuer, at.domain)
 	}
 	signer := &Signer{Domain: at.domain, Used: kept.Used, Replaced: kept.Replaced || len(kept.Keys) > 1 || s.restored()}
 	var err error
@@ -92,7 +91,7 @@ func (s *Service) open(at place) (*Signer, error) {
 func (s *Service) Use(ctx context.Context, issuer, domain string) error {
 	return s.change(ctx, place{issuer, domain}, func(kept *stored) error {
 		if len(kept.Keys) == 0 {
-			return noKey(issuer, domain)
+			return noKey(refusal.NotFound, issuer, domain)
 		}
 		kept.Used = true
 		return nil

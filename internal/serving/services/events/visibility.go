@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore"
 )
 
@@ -56,7 +57,7 @@ func (s *Service) Domains(issuer string) []string {
 // Unchosen keeps the earlier choice. The choice also outlasts [Service.Withdraw] and a change of domain.
 func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Visibility) error {
 	if chosen != Unchosen && chosen != Public && chosen != Private {
-		return refuse(Invalid, `send {"visibility":"private"} or {"visibility":"public"}`,
+		return refusal.New(refusal.Invalid, `send {"visibility":"private"} or {"visibility":"public"}`,
 			"visibility must be private or public")
 	}
 	at := place{issuer, domain}

@@ -216,7 +216,7 @@ func challengerOf(id string) []byte {
 }
 
 // Dismiss marks an item as seen. Of an item about conflicts, it dismisses those that an answer with
-// this AsOf had. An item that is gone is no error. The errors are a *Refusal and those of the file.
+// this AsOf had. An item that is gone is no error. The errors are a refusal and those of the file.
 func (f *Feed) Dismiss(issuer, id, asOf string) error {
 	until, err := strconv.ParseUint(asOf, 10, 64)
 	if err != nil {
@@ -265,7 +265,7 @@ func (f *Feed) dismissConflicts(prefix []byte, until uint64) (err error) {
 
 // Conflicts returns an issuer's conflicts about up to limit files, in the order of the files' hashes.
 // item is "" for all conflicts, including dismissed ones, or else the ID of an item. The errors are a
-// *Refusal and those of the file.
+// refusal and those of the file.
 func (f *Feed) Conflicts(issuer, item, cursor string, limit int) (client.ConflictPage, error) {
 	page := client.ConflictPage{Conflicts: []client.Conflict{}}
 	from, err := hex.DecodeString(cursor)

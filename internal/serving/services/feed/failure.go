@@ -159,7 +159,7 @@ func (f *Feed) mailAbout(h *hook) (subject, text string) {
 // EnableWebhook resumes a disabled webhook, once its address has answered a challenge again. Delivery
 // continues with the first event that the receiver has not taken and that is still kept, and the
 // secret stays the same. A webhook that is not disabled is returned as it is. Errors: ErrNoWebhook,
-// *Refusal, ErrSealed, and those of the file.
+// refusal, ErrSealed, and those of the file.
 func (f *Feed) EnableWebhook(ctx context.Context, issuer, id string) (*client.Webhook, error) {
 	h, err := f.hookOf(issuer, id)
 	if err != nil {

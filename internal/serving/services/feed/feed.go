@@ -22,7 +22,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -30,6 +29,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -91,14 +91,8 @@ type Options struct {
 	Revocations *restore.Journal
 }
 
-// Refusal is a decision against a call. The caller may read all of it.
-type Refusal struct{ Message, Hint string }
-
-// Error returns the message without the hint.
-func (r *Refusal) Error() string { return r.Message }
-
 func refuse(hint, format string, args ...any) error {
-	return &Refusal{Message: fmt.Sprintf(format, args...), Hint: hint}
+	return refusal.New(refusal.Invalid, hint, format, args...)
 }
 
 // Feed has the events of all issuers of a node.

@@ -278,7 +278,7 @@ func (f *Feed) isReported(key *client.WatchedKey) bool {
 }
 
 // Acknowledge makes a key known, also before it is published. The fingerprint is in lower case. Errors
-// are a *Refusal, and those of the files.
+// are a refusal, and those of the files.
 func (f *Feed) Acknowledge(ctx context.Context, issuer, fingerprint string) error {
 	record, _, err := f.o.Store.Issuer(ctx, issuer) // it may not have been followed yet
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 // maxPageReads bounds the work for a page whose filter lets few events pass.
 const maxPageReads = 50
 
-// CheckCursor returns a *Refusal for a cursor that lies in the future. It cannot be one of this
+// CheckCursor returns a refusal for a cursor that lies in the future. It cannot be one of this
 // node's, and a reader that began there would silently miss every event.
 func (f *Feed) CheckCursor(cursor uint64) error {
 	if cursor > max(f.End(), uint64(f.o.Now().Add(time.Minute).UnixMicro())) {

@@ -38,7 +38,7 @@ type Filter struct {
 	Alerts  bool     // alerts alone
 }
 
-// Check returns a *Refusal for an unknown type.
+// Check returns a refusal for an unknown type.
 func (f *Filter) Check() error {
 	for _, typ := range f.Types {
 		if !slices.Contains(types, typ) {

@@ -195,7 +195,7 @@ func (f *Feed) AddWebhook(ctx context.Context, issuer, address string, filter Fi
 
 // AddWebhookBy sends an issuer's future events to an address, once that address has answered a
 // challenge. It records the ID of the account that creates the webhook, which may be empty. Only
-// this result contains the secret. Errors: *Refusal, ErrSealed, and those of the file.
+// this result contains the secret. Errors: refusal, ErrSealed, and those of the file.
 func (f *Feed) AddWebhookBy(
 	ctx context.Context, issuer, account, address string, filter Filter,
 ) (*client.Webhook, error) {

@@ -75,9 +75,9 @@ func (q *Queries) askPeer(ctx context.Context, node string, r *request) (found r
 	err = q.channel().Call(ctx, route, node, r, &found, int64(r.Limit)*maxRowBytes)
 	if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusBadRequest {
 		if r.Grant != nil && strings.HasPrefix(status.Message, "the link is for ") { // it has ignored the grant
-			return found, Refusal("its version cannot answer about a platform whose home is not your node")
+			return found, refuse("its version cannot answer about a platform whose home is not your node")
 		}
-		return found, Refusal(status.Message)
+		return found, refuse(status.Message)
 	}
 	return found, err
 }
@@ -97,12 +97,12 @@ func explain(err error) string {
 }
 
 // Answer returns the answer to a peer's request, for JSON. peer is the sender, once that is certain.
-// Errors: ErrNotNamed, a Refusal, a *protocol.Error, and those that mean "not now".
+// Errors: ErrNotNamed, a refusal, a *protocol.Error, and those that mean "not now".
 func (q *Queries) Answer(ctx context.Context, body []byte) (peer string, answer any, err error) {
 	var r request
 	err = q.channel().Receive(route, body, &r)
 	if errors.Is(err, peercall.ErrMalformed) || r.Limit < 1 || r.Limit > MaxQueries {
-		return "", nil, Refusal(peercall.ErrMalformed.Error())
+		return "", nil, refuse(peercall.ErrMalformed.Error())
 	}
 	if err != nil {
 		return "", nil, err
@@ -112,7 +112,7 @@ func (q *Queries) Answer(ctx context.Context, body []byte) (peer string, answer 
 		err = q.checkSender(ctx, link, &r)
 	}
 	if _, silent := errors.AsType[*protocol.UnreachableError](err); silent { // the person's other links go on
-		err = Refusal("the keys of " + link.Domain + " cannot be looked up now")
+		err = refuse("the keys of " + link.Domain + " cannot be looked up now")
 	}
 	if err != nil {
 		return r.From, nil, err
@@ -133,10 +133,10 @@ func (q *Queries) checkSender(ctx context.Context, link *protocol.Link, r *reque
 	var grant peercall.Grant
 	ofLink := r.Grant.Decode(&grant) == nil && grant.Domain == link.Domain && grant.Subject == link.Subject
 	if !ofLink || grant.Home != link.Node || grant.Node != r.From {
-		return Refusal(link.Node + " has not granted this link to " + r.From)
+		return refuse(link.Node + " has not granted this link to " + r.From)
 	}
 	if q.channel().Verify(ctx, peercall.GrantPrefix, *r.Grant, &grant) != nil {
-		return Refusal("the grant of " + link.Node + " cannot be verified")
+		return refuse("the grant of " + link.Node + " cannot be verified")
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/reading/keyend"
 	"mirnode/internal/serving/services/audit"
 	"mirnode/internal/serving/trust/keystatus"
@@ -31,11 +32,12 @@ const note = "This lists look-ups with an API key. Claims are public: whoever kn
 // ErrCursor means that a cursor is not one of Queries.About.
 var ErrCursor = errors.New("the cursor does not belong to this list")
 
-// Refusal is a node's decision against a link, or against a peer's request. Anybody may read it.
-type Refusal string
-
-// Error returns the reason.
-func (r Refusal) Error() string { return string(r) }
+// refuse returns a node's decision against a link, or against a peer's request. Anybody may read it.
+func refuse(reason string) error {
+	return refusal.New(refusal.Invalid,
+		"a link must be for one of the domain's own subjects, and signed with a key that the domain publishes",
+		"%s", reason)
+}
 
 // Verifier verifies what a domain signed: a *verifier.Verifier.
 type Verifier interface {
@@ -57,7 +59,7 @@ type Queries struct {
 	Now    func() time.Time
 }
 
-// CheckLink verifies a link that is to be for a node. The error is a Refusal, or means that there is no
+// CheckLink verifies a link that is to be for a node. The error is a refusal, or means that there is no
 // verdict now.
 func (q *Queries) CheckLink(ctx context.Context, link *protocol.Link, node string) error {
 	if err := q.VerifyLink(ctx, link, node); err != nil {
@@ -72,17 +74,17 @@ func (q *Queries) CheckLink(ctx context.Context, link *protocol.Link, node strin
 func (q *Queries) VerifyLink(ctx context.Context, link *protocol.Link, node string) error {
 	switch {
 	case link.Node != node || link.Network() != q.Network:
-		return Refusal(fmt.Sprintf("the link is for %s of the network %s, not for %s of %s",
+		return refuse(fmt.Sprintf("the link is for %s of the network %s, not for %s of %s",
 			link.Node, link.Network(), node, q.Network))
 	case !q.Now().Before(link.Expires):
-		return Refusal("the link has expired: " + link.Domain + " can renew it")
+		return refuse("the link has expired: " + link.Domain + " can renew it")
 	}
 	verdict, err := q.Verifier.VerifyStatement(ctx, link)
 	if err != nil {
 		return err
 	}
 	if !verdict.Accepted() {
-		return Refusal("the link is not valid: " + verdict.Reason)
+		return refuse("the link is not valid: " + verdict.Reason)
 	}
 	// No log dates a link, so its key must be able to sign now.
 	ends := keyend.Ends{Stolen: q.KeyStatus.Status(link.Signer()).Stolen}
@@ -90,17 +92,17 @@ func (q *Queries) VerifyLink(ctx context.Context, link *protocol.Link, node stri
 		ends.Expired = verdict.Key.Key.Expires
 	}
 	if cause := ends.At(q.Now()); cause != "" {
-		return Refusal(fmt.Sprintf("the link's key is %s: %s can renew the link with a new key", cause, link.Domain))
+		return refuse(fmt.Sprintf("the link's key is %s: %s can renew the link with a new key", cause, link.Domain))
 	}
 	return nil
 }
 
 // owns reports whether claims show that a subject is a domain's. If they show otherwise, the error is
-// a Refusal: subjects are public, and any domain can sign a link for one.
+// a refusal: subjects are public, and any domain can sign a link for one.
 func (q *Queries) owns(ctx context.Context, domain, subject string) (bool, error) {
 	counts, err := q.Counter.Counts(ctx, subject)
 	if err == nil && len(counts.Counts) > 0 && counts.Owner != domain {
-		err = Refusal("the subject does not belong to " + domain + ": its first claim is from another domain")
+		err = refuse("the subject does not belong to " + domain + ": its first claim is from another domain")
 	}
 	return counts.Owner == domain, err
 }
@@ -220,9 +222,9 @@ func (s *source) read(ctx context.Context, links []Link, before uint64, limit in
 		if err == nil {
 			err = s.add(link, found, limit)
 		}
-		if refusal, refused := errors.AsType[Refusal](err); refused {
+		if refusal.Is(err, refusal.Invalid) {
 			s.unanswered = append(s.unanswered,
-				client.Unanswered{Node: s.node, About: link.Domain, Why: string(refusal)})
+				client.Unanswered{Node: s.node, About: link.Domain, Why: err.Error()})
 		} else if err != nil {
 			s.unanswered = append(s.unanswered, client.Unanswered{Node: s.node, Why: explain(err)})
 			return

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 
@@ -76,7 +77,7 @@ var (
 	unlessRestricted = anyStatus[:2]
 )
 
-// May reports whether the issuer may do this now: nil, or a *Refusal of one of these kinds.
+// May reports whether the issuer may do this now: nil, or a refusal of one of these kinds.
 // Forbidden: its status does not allow it, or another node is its home. PaymentRequired: the
 // operator requires a plan, and the issuer has none. NotFound: there is no such issuer. Other
 // errors are those of reading. May uses the issuer's latest record, usually from memory, and no
@@ -104,11 +105,11 @@ func (h *Issuers) may(issuer *hostedIssuer, status protocol.IssuerStatus, action
 		if status == protocol.IssuerRestricted && action == ActionCreate {
 			hint = "a NOT_ISSUED_BY is still allowed; " + hint
 		}
-		return refuse(Forbidden, hint, "the issuer is %s, and cannot %s", status, action)
+		return refusal.New(refusal.Forbidden, hint, "the issuer is %s, and cannot %s", status, action)
 	}
 	if h.options.Blocked != nil && slices.Contains(blockable, action) {
 		if why := h.options.Blocked(issuer.id); why != "" {
-			return refuse(Forbidden, "you can still revoke assertions and keys; only the operator of "+
+			return refusal.New(refusal.Forbidden, "you can still revoke assertions and keys; only the operator of "+
 				h.options.Home+" can lift the block", "the issuer cannot %s, because %s", action, why)
 		}
 	}

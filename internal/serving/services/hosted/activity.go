@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -40,11 +41,11 @@ type ActivityCheck struct {
 //
 // A later dispute does not end the verification: anybody can dispute, and must not be able to
 // remove an issuer's status that way. It is logged and shown to the operator (Issuer.Disputed), who
-// can restrict the issuer. Errors are a Refusal (NotFound, Forbidden, or Invalid where the policy
+// can restrict the issuer. Errors are a refusal (NotFound, Forbidden, or Invalid where the policy
 // is off) and those of the store.
 func (h *Issuers) CheckActivity(ctx context.Context, id string) (ActivityCheck, error) {
 	if !h.activityOn() {
-		return ActivityCheck{}, refuse(Invalid, "", "this node does not verify issuers by activity")
+		return ActivityCheck{}, refusal.New(refusal.Invalid, "", "this node does not verify issuers by activity")
 	}
 	issuer, err := h.issuer(ctx, id)
 	if err != nil {

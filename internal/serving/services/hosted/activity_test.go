@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -121,7 +122,7 @@ func TestActivityOfOthers(t *testing.T) {
 	}
 	off := f.open(t, func(o *hosted.Options) { o.Policy.ActivityDays = 0 })
 	_, err := off.CheckActivity(t.Context(), id)
-	wantKind(t, "with the policy off", err, hosted.Invalid)
+	wantKind(t, "with the policy off", err, refusal.Invalid)
 }
 
 // TestActivityOverTime runs for weeks. The issuer is verified when its first assertion is old

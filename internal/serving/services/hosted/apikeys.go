@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
@@ -71,17 +72,18 @@ type Caller struct {
 // Has reports whether the key has the scope.
 func (c Caller) Has(s Scope) bool { return slices.Contains(c.Scopes, s) }
 
-// Need returns nil if the key has the scope, or else a Refusal of kind Forbidden.
+// Need returns nil if the key has the scope, or else a refusal of kind Forbidden.
 func (c Caller) Need(s Scope) error {
 	if c.Has(s) {
 		return nil
 	}
 	if !strings.HasPrefix(c.KeyID, keyIDPrefix) { // a session of a person
-		return refuse(Forbidden, "ask an admin or an owner", "your role in the organisation does not allow this")
+		return refusal.New(refusal.Forbidden, "ask an admin or an owner",
+			"your role in the organisation does not allow this")
 	}
 	hint := `use another of the issuer's keys, or create one with this scope: POST /issuers/%s/api-keys with ` +
 		`{"label":"…","scopes":["%s"]}`
-	return refuse(Forbidden, fmt.Sprintf(hint, c.Issuer, s),
+	return refusal.New(refusal.Forbidden, fmt.Sprintf(hint, c.Issuer, s),
 		"the API key %s is not allowed to do this: it lacks the scope %s",
 		c.KeyID, s)
 }
@@ -125,34 +127,39 @@ func (h *Issuers) activeKey(hash hexHash) *activeKey {
 }
 
 // Authenticate returns the caller that the API key identifies. It reads memory only. The error is a
-// Refusal of kind Unauthenticated, and never contains the key.
+// refusal of kind Unauthenticated, and never contains the key.
 func (h *Issuers) Authenticate(key string) (Caller, error) {
 	network, ok := networkOf(key)
 	switch {
 	case key == "":
-		return Caller{}, refuse(Unauthenticated, "send it in the header x-api-key; the operator of the issuer's home "+
-			"creates the first key", "an API key is missing")
+		return Caller{}, refusal.New(refusal.Unauthenticated,
+			"send it in the header x-api-key; the operator of the issuer's home creates the first key",
+			"an API key is missing")
 	case !ok:
-		return Caller{}, refuse(Unauthenticated, fmt.Sprintf("an API key is %s followed by %d letters and digits; "+
-			"check that you copied all of it", prefixOf(h.options.Network), secretChars+checksumChars),
+		return Caller{}, refusal.New(refusal.Unauthenticated,
+			fmt.Sprintf("an API key is %s followed by %d letters and digits; "+
+				"check that you copied all of it", prefixOf(h.options.Network), secretChars+checksumChars),
 			"this is not an API key")
 	case network != h.options.Network:
-		return Caller{}, refuse(Unauthenticated, "this node is in the network "+string(h.options.Network)+
+		return Caller{}, refusal.New(refusal.Unauthenticated, "this node is in the network "+string(h.options.Network)+
 			", whose keys begin with "+prefixOf(h.options.Network),
 			"the API key is for the network %s", network)
 	case misspelt(key):
-		return Caller{}, refuse(Unauthenticated, "copy the key again, exactly as it was shown when it was created",
+		return Caller{}, refusal.New(refusal.Unauthenticated,
+			"copy the key again, exactly as it was shown when it was created",
 			"this is not a valid API key: a character is wrong or missing")
 	}
 	hash := hexHash(hashed(key))
 	active := h.activeKey(hash)
 	if active == nil || subtle.ConstantTimeCompare(active.Hash[:], hash[:]) != 1 {
-		return Caller{}, refuse(Unauthenticated, "it may have been revoked or replaced, or belong to another node; a "+
-			"key works only at the issuer's home", "this API key is not known")
+		return Caller{}, refusal.New(refusal.Unauthenticated,
+			"it may have been revoked or replaced, or belong to another node; a key works only at the issuer's home",
+			"this API key is not known")
 	}
 	now := h.options.Now()
 	if !active.Expires.IsZero() && !now.Before(active.Expires) {
-		return Caller{}, refuse(Unauthenticated, "create a new key: POST /issuers/"+active.issuer.id+"/api-keys",
+		return Caller{}, refusal.New(refusal.Unauthenticated,
+			"create a new key: POST /issuers/"+active.issuer.id+"/api-keys",
 			"the API key %s expired at %s", active.ID, active.Expires.UTC().Format(time.RFC3339))
 	}
 	active.lastUse.Store(now.Unix())
@@ -165,7 +172,7 @@ func (h *Issuers) Authenticate(key string) (Caller, error) {
 
 // CallerFor is the caller of a request that something else than an API key allows, such as the session
 // of an organisation's member. by names it for budgets, in the place of the API key's ID. Errors are a
-// Refusal (NotFound, Forbidden) and those of reading.
+// refusal (NotFound, Forbidden) and those of reading.
 func (h *Issuers) CallerFor(ctx context.Context, id, by string, scopes []Scope) (Caller, error) {
 	issuer, err := h.issuer(ctx, id)
 	if err != nil {
@@ -243,7 +250,7 @@ func (h *Issuers) updateLastUses(d *document) {
 
 // NewAPIKey makes an API key with at least one scope at the issuer's request, at most MaxKeysADay.
 // A zero expires means never. The caller has to ask May first (ActionNewAPIKey). Errors are a
-// Refusal (Invalid, TooMany, and see [WithCaller]) and those of the store.
+// refusal (Invalid, TooMany, and see [WithCaller]) and those of the store.
 func (h *Issuers) NewAPIKey(
 	ctx context.Context, id, label string, scopes []Scope, expires time.Time,
 ) (secret string, key APIKey, err error) {
@@ -251,8 +258,8 @@ func (h *Issuers) NewAPIKey(
 		d.Made = slices.DeleteFunc(d.Made, func(at time.Time) bool { return now.Sub(at) >= day })
 		if len(d.Made) >= MaxKeysADay {
 			wait := max(d.Made[0].Add(day).Sub(now), time.Second)
-			return &Refusal{
-				Kind: TooMany, RetryAfter: wait,
+			return &refusal.Error{
+				Kind: refusal.TooMany, RetryAfter: wait,
 				Message: fmt.Sprintf("the issuer has created %d API keys within a day, which is the limit",
 					len(d.Made)),
 				Hint: "rotate an existing one: POST /issuers/" + id + "/api-keys/{keyId}/rotate; or try again in " +
@@ -319,7 +326,8 @@ func (h *Issuers) makeRoom(id string, d *document, now time.Time) error {
 		return k.ReplacedBy != "" && !now.Before(k.Expires)
 	})
 	if n := len(d.APIKeys); n >= h.options.Policy.MaxAPIKeys {
-		return refuse(Invalid, "revoke a key that you no longer use: DELETE /issuers/"+id+"/api-keys/{keyId}",
+		return refusal.New(refusal.Invalid,
+			"revoke a key that you no longer use: DELETE /issuers/"+id+"/api-keys/{keyId}",
 			"the issuer has %d API keys, which is the limit", n)
 	}
 	return nil
@@ -333,17 +341,19 @@ func checkKey(label string, scopes []Scope, expires, now time.Time) ([]Scope, er
 	}
 	switch {
 	case !plain(label, maxLabel) || !untrusted.IsName(label):
-		return nil, refuse(Invalid, "",
+		return nil, refusal.New(refusal.Invalid, "",
 			"a label can have at most %d characters, and no control, invisible or bidirectional characters", maxLabel)
 	case !expires.IsZero() && expires.Before(now.Add(shortestLife)):
-		return nil, refuse(Invalid, "leave it out for a key that does not expire", "expires %s is not in the future",
+		return nil, refusal.New(refusal.Invalid, "leave it out for a key that does not expire",
+			"expires %s is not in the future",
 			expires.UTC().Format(time.RFC3339))
 	case len(scopes) == 0:
-		return nil, refuse(Invalid, "choose one or more of "+scopeNames(), "an API key needs at least one scope")
+		return nil, refusal.New(refusal.Invalid, "choose one or more of "+scopeNames(),
+			"an API key needs at least one scope")
 	}
 	for _, s := range scopes {
 		if !slices.Contains(Scopes(), s) {
-			return nil, refuse(Invalid, "a scope is one of "+scopeNames(), "%s is not a scope",
+			return nil, refusal.New(refusal.Invalid, "a scope is one of "+scopeNames(), "%s is not a scope",
 				untrusted.Quote(string(s)))
 		}
 	}
@@ -360,15 +370,16 @@ func scopeNames() string {
 
 // RotateAPIKey replaces an API key by another with the same label, scopes and expiry. The old one
 // is refused from then on, or is good for the overlap, of at most MaxOverlap, and is listed with its
-// end. Errors are a Refusal (NotFound; Invalid for the overlap, for a key that was replaced before,
+// end. Errors are a refusal (NotFound; Invalid for the overlap, for a key that was replaced before,
 // and for one key too many; see also [WithCaller]) and those of the store.
 func (h *Issuers) RotateAPIKey(
 	ctx context.Context, id, keyID string, overlap time.Duration,
 ) (secret string, key APIKey, err error) {
 	if overlap < 0 || overlap > MaxOverlap {
-		return "", APIKey{}, refuse(Invalid, fmt.Sprintf("give at most %d seconds, or leave the overlap out to end "+
-			"the old key immediately",
-			MaxOverlap/time.Second), "the old API key cannot stay valid for %s", overlap)
+		return "", APIKey{}, refusal.New(refusal.Invalid,
+			fmt.Sprintf("give at most %d seconds, or leave the overlap out to end the old key "+
+				"immediately", MaxOverlap/time.Second),
+			"the old API key cannot stay valid for %s", overlap)
 	}
 	issuer, err := h.lockIssuer(ctx, id)
 	if err != nil {
@@ -380,9 +391,10 @@ func (h *Issuers) RotateAPIKey(
 		return "", APIKey{}, err
 	}
 	if old.ReplacedBy != "" {
-		return "", APIKey{}, refuse(Invalid, "rotate the new key instead, or revoke this one if it must expire sooner",
-			"the API key %s has already been replaced by %s, and expires at %s", keyID, old.ReplacedBy,
-			old.Expires.Format(time.RFC3339))
+		return "", APIKey{}, refusal.New(refusal.Invalid,
+			"rotate the new key instead, or revoke this one if it must expire sooner",
+			"the API key %s has already been replaced by %s, and expires at %s",
+			keyID, old.ReplacedBy, old.Expires.Format(time.RFC3339))
 	}
 	now := h.options.Now().UTC().Truncate(time.Millisecond)
 	secret, fresh := h.newKey(old.Label, old.Scopes, old.Expires, now)
@@ -421,7 +433,7 @@ func (h *Issuers) RotateAPIKey(
 }
 
 // RevokeAPIKey revokes an API key at once. If the disk cannot store that, the key stays revoked
-// until the next start, and the call has to be repeated. Errors are a Refusal (NotFound) and those
+// until the next start, and the call has to be repeated. Errors are a refusal (NotFound) and those
 // of the store.
 func (h *Issuers) RevokeAPIKey(ctx context.Context, id, keyID string) error {
 	issuer, err := h.lockIssuer(ctx, id)
@@ -452,10 +464,10 @@ func (issuer *hostedIssuer) apiKey(keyID string) (at int, key storedKey, err err
 	if secret.HasAPIKey(keyID) {
 		hint := "its ID begins with key_, and GET /issuers/" + issuer.id + "/api-keys lists it. URLs can be logged " +
 			"along the way, so revoke this key"
-		return 0, storedKey{}, refuse(Invalid, hint, "this is an API key, not the key's ID")
+		return 0, storedKey{}, refusal.New(refusal.Invalid, hint, "this is an API key, not the key's ID")
 	}
 	if at < 0 {
-		return 0, storedKey{}, refuse(NotFound, "GET /issuers/"+issuer.id+"/api-keys lists them",
+		return 0, storedKey{}, refusal.New(refusal.NotFound, "GET /issuers/"+issuer.id+"/api-keys lists them",
 			"the issuer has no API key %s", untrusted.Quote(keyID))
 	}
 	return at, keys[at], nil

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -40,7 +41,7 @@ func TestFormats(t *testing.T) {
 				}
 				continue
 			}
-			wantKind(t, "another network's key", err, hosted.Unauthenticated)
+			wantKind(t, "another network's key", err, refusal.Unauthenticated)
 			if !strings.Contains(err.Error(), string(of)) {
 				t.Errorf("%s's key at %s: %v", of, at, err)
 			}
@@ -63,35 +64,35 @@ func TestSecrets(t *testing.T) {
 	if err != nil || caller.Issuer != id || caller.KeyID != key.ID {
 		t.Errorf("Authenticate() = %+v, %v, want the issuer with that key", caller, err)
 	}
-	wantKind(t, "managing with a key for writing", caller.Need(hosted.ScopeManage), hosted.Forbidden)
+	wantKind(t, "managing with a key for writing", caller.Need(hosted.ScopeManage), refusal.Forbidden)
 
 	third, rotated, err := h.RotateAPIKey(t.Context(), id, key.ID, 0)
 	if err != nil || rotated.Label != "build server" || !slices.Equal(rotated.Scopes, key.Scopes) || third == second {
 		t.Errorf("RotateAPIKey() = %+v, %v, want a new secret with the same label and scopes", rotated, err)
 	}
 	_, err = h.Authenticate(second)
-	wantKind(t, "the key before the rotation", err, hosted.Unauthenticated)
+	wantKind(t, "the key before the rotation", err, refusal.Unauthenticated)
 
 	f.failPut = store.ErrReadOnly // a full disk must not keep a stolen key valid
 	if err := h.RevokeAPIKey(t.Context(), id, rotated.ID); !errors.Is(err, store.ErrReadOnly) {
 		t.Error(err)
 	}
 	_, err = h.Authenticate(third)
-	wantKind(t, "a revoked key", err, hosted.Unauthenticated)
+	wantKind(t, "a revoked key", err, refusal.Unauthenticated)
 	f.failPut = nil
 	if err := h.RevokeAPIKey(t.Context(), id, rotated.ID); err != nil {
 		t.Error(err)
 	}
-	wantKind(t, "revoking twice", h.RevokeAPIKey(t.Context(), id, rotated.ID), hosted.NotFound)
+	wantKind(t, "revoking twice", h.RevokeAPIKey(t.Context(), id, rotated.ID), refusal.NotFound)
 	_, _, err = h.RotateAPIKey(t.Context(), id, "key_unknown", 0)
-	wantKind(t, "rotating an unknown key", err, hosted.NotFound)
+	wantKind(t, "rotating an unknown key", err, refusal.NotFound)
 
 	restarted := f.open(t)
 	if _, err := restarted.Authenticate(first); err != nil {
 		t.Errorf("a restart lost a key: %v", err)
 	}
 	_, err = restarted.Authenticate(third)
-	wantKind(t, "a revoked key after a restart", err, hosted.Unauthenticated)
+	wantKind(t, "a revoked key after a restart", err, refusal.Unauthenticated)
 	for _, secret := range []string{first, second, third} {
 		random := secret[len(secret)-49 : len(secret)-6]
 		if strings.Contains(f.logged.String(), random) || strings.Contains(string(f.state[id]), random) ||
@@ -120,7 +121,7 @@ func TestKeyBounds(t *testing.T) {
 		"past":          {"", scopes, now().Add(-time.Hour)},
 	} {
 		_, _, err := h.NewAPIKey(t.Context(), id, c.label, c.scopes, c.expires)
-		wantKind(t, name, err, hosted.Invalid)
+		wantKind(t, name, err, refusal.Invalid)
 	}
 	for i := range hosted.DefaultMaxAPIKeys - 1 {
 		if _, _, err := h.GiveAPIKey(t.Context(), id, strings.Repeat("<", 100), scopes, time.Time{}); err != nil {
@@ -128,7 +129,7 @@ func TestKeyBounds(t *testing.T) {
 		}
 	}
 	_, _, err := h.NewAPIKey(t.Context(), id, "", scopes, time.Time{})
-	wantKind(t, "a 33rd key", err, hosted.Invalid)
+	wantKind(t, "a 33rd key", err, refusal.Invalid)
 	if list, err := h.APIKeys(t.Context(), id); err != nil || len(list) != 32 {
 		t.Errorf("%d keys, %v", len(list), err)
 	}
@@ -154,10 +155,10 @@ func TestKeysADay(t *testing.T) {
 		}
 		h = f.open(t) // a restart
 		_, _, err := h.NewAPIKey(t.Context(), id, "", scopes, time.Time{})
-		wantKind(t, "one key too many", err, hosted.TooMany)
-		var refusal *hosted.Refusal
-		if !errors.As(err, &refusal) || refusal.RetryAfter != 24*time.Hour-hosted.MaxKeysADay*time.Minute {
-			t.Errorf("it may be tried again in %v", refusal.RetryAfter)
+		wantKind(t, "one key too many", err, refusal.TooMany)
+		var refused *refusal.Error
+		if !errors.As(err, &refused) || refused.RetryAfter != 24*time.Hour-hosted.MaxKeysADay*time.Minute {
+			t.Errorf("it may be tried again in %v", refused.RetryAfter)
 		}
 		_, key, err := h.GiveAPIKey(t.Context(), id, "", scopes, time.Time{})
 		if err != nil {
@@ -166,12 +167,12 @@ func TestKeysADay(t *testing.T) {
 		if _, _, err := h.RotateAPIKey(t.Context(), id, key.ID, 0); err != nil {
 			t.Errorf("rotating: %v", err)
 		}
-		time.Sleep(refusal.RetryAfter)
+		time.Sleep(refused.RetryAfter)
 		if _, _, err := h.NewAPIKey(t.Context(), id, "", scopes, time.Time{}); err != nil {
 			t.Errorf("a day later: %v", err)
 		}
 		_, _, err = h.NewAPIKey(t.Context(), id, "", scopes, time.Time{})
-		wantKind(t, "a second one then", err, hosted.TooMany)
+		wantKind(t, "a second one then", err, refusal.TooMany)
 	})
 }
 
@@ -214,7 +215,7 @@ func TestExpiryAndUse(t *testing.T) {
 		}
 		time.Sleep(time.Hour)
 		_, err = h.Authenticate(secret)
-		wantKind(t, "an expired key", err, hosted.Unauthenticated)
+		wantKind(t, "an expired key", err, refusal.Unauthenticated)
 		if !strings.Contains(err.Error(), "expired") {
 			t.Error(err)
 		}
@@ -261,7 +262,7 @@ func TestChecksum(t *testing.T) {
 		start + sum[:3]:                     "not an API key",
 	} {
 		_, err := production.Authenticate(key)
-		wantKind(t, key, err, hosted.Unauthenticated)
+		wantKind(t, key, err, refusal.Unauthenticated)
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %s", key, err, want)
 		}
@@ -281,16 +282,16 @@ func TestOverlap(t *testing.T) {
 		}
 		for _, odd := range []time.Duration{-1, hosted.MaxOverlap + 1} {
 			_, _, err := h.RotateAPIKey(t.Context(), id, key.ID, odd)
-			wantKind(t, odd.String(), err, hosted.Invalid)
+			wantKind(t, odd.String(), err, refusal.Invalid)
 		}
 		fresh, next, err := h.RotateAPIKey(t.Context(), id, key.ID, day)
 		if err != nil || !slices.Equal(next.Scopes, []hosted.Scope{hosted.ScopeLookup, hosted.ScopeEvents}) {
 			t.Fatalf("RotateAPIKey() = %+v, %v, want the same scopes", next, err)
 		}
 		_, _, err = h.RotateAPIKey(t.Context(), id, key.ID, 0)
-		wantKind(t, "the old one again", err, hosted.Invalid)
+		wantKind(t, "the old one again", err, refusal.Invalid)
 		_, _, err = h.RotateAPIKey(t.Context(), id, next.ID, day)
-		wantKind(t, "a fourth key", err, hosted.Invalid)
+		wantKind(t, "a fourth key", err, refusal.Invalid)
 
 		time.Sleep(day - time.Second)
 		h = f.open(t, func(o *hosted.Options) { o.Policy.MaxAPIKeys = 3 }) // a restart
@@ -305,7 +306,7 @@ func TestOverlap(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		_, err = h.Authenticate(old)
-		wantKind(t, "the old one after its end", err, hosted.Unauthenticated)
+		wantKind(t, "the old one after its end", err, refusal.Unauthenticated)
 		if _, err := h.Authenticate(fresh); err != nil {
 			t.Error(err)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 
@@ -13,7 +14,7 @@ type callerKey struct{}
 // WithCaller returns a context that tells CreateFor, NewAPIKey and RotateAPIKey who is asking. The
 // key that they create records the caller's account, and reaches no further than the caller did
 // when it was authenticated. If the caller's own API key has been revoked since, they return a
-// Refusal of kind Unauthenticated. A context without a caller stands for the operator.
+// refusal of kind Unauthenticated. A context without a caller stands for the operator.
 func WithCaller(ctx context.Context, caller Caller) context.Context {
 	return context.WithValue(ctx, callerKey{}, caller)
 }
@@ -34,7 +35,7 @@ func attribute(ctx context.Context, key *storedKey, d *document) error {
 	}
 	if strings.HasPrefix(caller.KeyID, keyIDPrefix) &&
 		!slices.ContainsFunc(d.APIKeys, func(k storedKey) bool { return k.ID == caller.KeyID }) {
-		return refuse(Unauthenticated, "use another API key of the issuer",
+		return refusal.New(refusal.Unauthenticated, "use another API key of the issuer",
 			"the API key %s was revoked or replaced during this request", caller.KeyID)
 	}
 	key.CreatedBy, key.Moves = caller.Account, caller.moves
@@ -94,10 +95,10 @@ func (h *Issuers) checkCreator(account string) error {
 	inUse := func(i *hostedIssuer) bool { return i.summary.Load().status != protocol.IssuerSuspended }
 	switch {
 	case slices.ContainsFunc(created, marked) && !slices.ContainsFunc(created, inUse):
-		return refuse(Forbidden, "ask the operator of "+h.options.Home,
+		return refusal.New(refusal.Forbidden, "ask the operator of "+h.options.Home,
 			"the operator has suspended all issuers that your account created, so it cannot create another")
 	case len(created) >= organisationsWorth*h.options.Policy.PerOrganisation:
-		return refuse(Forbidden, "use one of them, or ask the operator of "+h.options.Home+" for more",
+		return refusal.New(refusal.Forbidden, "use one of them, or ask the operator of "+h.options.Home+" for more",
 			"your account has created %d issuers, including those of deleted organisations, which is the limit",
 			len(created))
 	}

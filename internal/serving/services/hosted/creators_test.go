@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
@@ -62,7 +63,7 @@ func TestIssuersCountAgainstTheirCreator(t *testing.T) {
 	}
 	h = f.open(t, small)
 	_, err := createAs("acc_flood")
-	wantKind(t, "a sixth issuer, after a restart", err, hosted.Forbidden)
+	wantKind(t, "a sixth issuer, after a restart", err, refusal.Forbidden)
 	other, err := createAs("acc_other")
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +94,7 @@ func TestIssuersCountAgainstTheirCreator(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = createAs("acc_other")
-	wantKind(t, "an issuer of a suspended account", err, hosted.Forbidden)
+	wantKind(t, "an issuer of a suspended account", err, refusal.Forbidden)
 	if _, err := h.SetStatus(t.Context(), other, protocol.IssuerUnverified, ""); err != nil {
 		t.Fatal(err)
 	}

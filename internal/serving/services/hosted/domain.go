@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/dnswait"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/issuers"
 	"mirnode/protocol"
 )
@@ -61,7 +62,7 @@ func taskOf(id string, p pending) DomainTask {
 
 // StartDomain returns the record that proves that the issuer controls the domain. An issuer always
 // gets the same record for a domain, and CheckDomain looks for it during the policy's TokenLife.
-// Errors are a Refusal (Invalid if it is not a domain; those of [Issuers.May] for
+// Errors are a refusal (Invalid if it is not a domain; those of [Issuers.May] for
 // ActionVerifyDomain) and those of the store.
 func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTask, error) {
 	if err := h.May(id, ActionVerifyDomain); err != nil {
@@ -72,7 +73,7 @@ func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTas
 		return DomainTask{}, asRefusal(err)
 	}
 	if limit := maxNameBytes - len(protocol.VerifyLabel); len(domain) > limit {
-		return DomainTask{}, refuse(Invalid, "",
+		return DomainTask{}, refusal.New(refusal.Invalid, "",
 			"the domain has %d characters, but to leave room for %s it can have at most %d",
 			len(domain), protocol.VerifyLabel, limit)
 	}
@@ -121,7 +122,7 @@ func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTas
 // CheckDomain looks for the tokens of the domains that are being verified, the latest first, and
 // updates the issuer's record when it finds one. If no domain is being verified, it checks the
 // verified domain and changes nothing. A missing token is a result, not an error. Errors are a
-// Refusal (those of [Issuers.May]; Invalid if there is nothing to check; TooMany) and those of the
+// refusal (those of [Issuers.May]; Invalid if there is nothing to check; TooMany) and those of the
 // store.
 func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, error) {
 	if err := h.May(id, ActionVerifyDomain); err != nil {
@@ -263,10 +264,10 @@ func (h *Issuers) checkVerified(ctx context.Context, issuer *hostedIssuer, expir
 	startHint := "start a verification: POST /issuers/" + issuer.id + "/domain"
 	if record.VerifiedBy != protocol.ByDomain {
 		if expired != nil {
-			return DomainCheck{}, refuse(Invalid, startHint, "the token for %s expired at %s",
+			return DomainCheck{}, refusal.New(refusal.Invalid, startHint, "the token for %s expired at %s",
 				expired.Domain, expired.Expires.Format(time.RFC3339))
 		}
-		return DomainCheck{}, refuse(Invalid, startHint, "no domain is being verified")
+		return DomainCheck{}, refusal.New(refusal.Invalid, startHint, "no domain is being verified")
 	}
 	check, result := h.lookUp(ctx, verifiedTask(record))
 	if result == tokenFound {
@@ -289,7 +290,7 @@ func verifiedTask(r *protocol.Issuer) DomainTask {
 // RecheckDomain checks the verified domain, as Run does when the check is due. If the domain
 // answers without the token, or has not answered for seven days, the issuer becomes UNVERIFIED. For
 // [issuers.MaxGap] after that, a check restores the verification if the token has returned.
-// Errors are a Refusal (NotFound, Forbidden, or Invalid if no domain is verified) and those of the
+// Errors are a refusal (NotFound, Forbidden, or Invalid if no domain is verified) and those of the
 // store.
 func (h *Issuers) RecheckDomain(ctx context.Context, id string) (DomainCheck, error) {
 	return h.recheck(ctx, id, false)
@@ -313,7 +314,7 @@ func (h *Issuers) recheck(ctx context.Context, id string, lenient bool) (DomainC
 		return h.lookAgain(ctx, issuer, paused)
 	}
 	if record.VerifiedBy != protocol.ByDomain {
-		return DomainCheck{}, refuse(Invalid, "", "the issuer has no verified domain")
+		return DomainCheck{}, refusal.New(refusal.Invalid, "", "the issuer has no verified domain")
 	}
 	looking, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
@@ -134,11 +135,11 @@ func TestDomainBounds(t *testing.T) {
 		h := f.open(t)
 		id, _ := create(t, h, "News")
 		_, err := h.CheckDomain(t.Context(), id)
-		wantKind(t, "nothing to check", err, hosted.Invalid)
+		wantKind(t, "nothing to check", err, refusal.Invalid)
 		for _, odd := range []string{"", "localhost", "https://news.example/", "192.0.2.1", "*.news.example",
 			"münchen.example", strings.Repeat("a.", 118) + "example"} {
 			_, err := h.StartDomain(t.Context(), id, odd)
-			wantKind(t, odd, err, hosted.Invalid)
+			wantKind(t, odd, err, refusal.Invalid)
 		}
 		first, err := h.StartDomain(t.Context(), id, "d0.example")
 		if err != nil {
@@ -160,10 +161,10 @@ func TestDomainBounds(t *testing.T) {
 		for err == nil {
 			_, err = h.CheckDomain(t.Context(), id)
 		}
-		wantKind(t, "too many checks", err, hosted.TooMany)
+		wantKind(t, "too many checks", err, refusal.TooMany)
 		time.Sleep(7 * 24 * time.Hour)
 		_, err = h.CheckDomain(t.Context(), id)
-		wantKind(t, "after seven days", err, hosted.Invalid)
+		wantKind(t, "after seven days", err, refusal.Invalid)
 		if restarted, err := h.StartDomain(t.Context(), id, "d4.example"); err != nil ||
 			!restarted.ExpiresAt.After(time.Now()) {
 			t.Errorf("started again: %+v, %v", restarted, err)
@@ -188,9 +189,9 @@ func TestDomainUnderReview(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := h.StartDomain(t.Context(), id, "shop.example")
-	wantKind(t, "starting", err, hosted.Forbidden)
+	wantKind(t, "starting", err, refusal.Forbidden)
 	_, err = h.CheckDomain(t.Context(), id)
-	wantKind(t, "checking", err, hosted.Forbidden)
+	wantKind(t, "checking", err, refusal.Forbidden)
 }
 
 // TestRecheck follows a verified domain over months.
@@ -278,7 +279,7 @@ func TestUnreachableDomainRecovers(t *testing.T) {
 		})
 		id, _ := create(t, h, "News")
 		_, err := h.RecheckDomain(t.Context(), id)
-		wantKind(t, "no domain", err, hosted.Invalid)
+		wantKind(t, "no domain", err, refusal.Invalid)
 		name := f.verify(t, h, id, "news.example")
 		run(t, h)
 		f.set(func() { f.silent = true })

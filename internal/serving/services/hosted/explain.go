@@ -11,6 +11,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirnode/internal/base/dnswait"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/misplaced"
 	"mirnode/protocol"
 )
@@ -118,7 +119,7 @@ func (h *Issuers) findMisplaced(ctx context.Context, c *DomainCheck) {
 	}
 }
 
-// take uses up one token of an issuer's limit, or returns a Refusal.
+// take uses up one token of an issuer's limit, or returns a refusal.
 func take(limiter *rate.Limiter, now time.Time, what string) error {
 	r := limiter.ReserveN(now, 1)
 	wait := r.DelayFrom(now)
@@ -126,10 +127,7 @@ func take(limiter *rate.Limiter, now time.Time, what string) error {
 		return nil
 	}
 	r.CancelAt(now)
-	return &Refusal{
-		Kind: TooMany, RetryAfter: wait, Message: "too many " + what + " of this issuer",
-		Hint: "try again in " + max(wait.Round(time.Second), time.Second).String(),
-	}
+	return refusal.Wait(wait, "too many "+what+" of this issuer")
 }
 
 // formatDays formats whole days as people write them.

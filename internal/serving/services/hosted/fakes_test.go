@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/services/issuers"
 	"mirnode/protocol"
@@ -255,8 +256,8 @@ func (f *fakes) verify(t *testing.T, h *hosted.Issuers, id, domain string) strin
 }
 
 // kind returns a refusal's kind, 0 for nil, and -1 for another error.
-func kind(err error) hosted.Kind {
-	var r *hosted.Refusal
+func kind(err error) refusal.Kind {
+	var r *refusal.Error
 	switch {
 	case err == nil:
 		return 0
@@ -266,7 +267,7 @@ func kind(err error) hosted.Kind {
 	return -1
 }
 
-func wantKind(t *testing.T, what string, err error, want hosted.Kind) {
+func wantKind(t *testing.T, what string, err error, want refusal.Kind) {
 	t.Helper()
 	if kind(err) != want {
 		t.Errorf("%s: got %d (%v), want %d", what, kind(err), err, want)

@@ -45,7 +45,7 @@
 //
 // # API
 //
-// [New] returns [Issuers]; [Issuers.Run] does the periodic checks. A [*Refusal] is this node's
+// [New] returns [Issuers]; [Issuers.Run] does the periodic checks. A refusal is this node's
 // decision on a call; other errors are faults, mostly of the store.
 package hosted
 

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -141,7 +142,7 @@ func (h *Issuers) insert(issuer *hostedIssuer) {
 	h.join(issuer.document.Load().Organisation, issuer.id)
 }
 
-// issuer returns an issuer whose home is this node. Errors are a Refusal (NotFound or Forbidden)
+// issuer returns an issuer whose home is this node. Errors are a refusal (NotFound or Forbidden)
 // and those of reading.
 func (h *Issuers) issuer(ctx context.Context, id string) (*hostedIssuer, error) {
 	h.mu.RLock()
@@ -192,7 +193,7 @@ func (h *Issuers) adopt(record *protocol.Issuer) (*hostedIssuer, error) {
 }
 
 func (h *Issuers) full() error {
-	return refuse(Forbidden, "", "this node has the maximum of %d issuers", h.options.Policy.MaxIssuers)
+	return refusal.New(refusal.Forbidden, "", "this node has the maximum of %d issuers", h.options.Policy.MaxIssuers)
 }
 
 // record returns the latest record of an issuer whose home is this node, usually from memory.
@@ -200,12 +201,14 @@ func (h *Issuers) record(ctx context.Context, id string) (*protocol.Issuer, erro
 	state, err := h.options.Directory.Issuer(ctx, id)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return nil, refuse(NotFound, "an issuer's ID is issuer_ and 32 hex digits; the operator of its home creates it",
+		return nil, refusal.New(refusal.NotFound,
+			"an issuer's ID is issuer_ and 32 hex digits; the operator of its home creates it",
 			"there is no issuer %s", untrusted.Quote(id))
 	case err != nil:
 		return nil, fmt.Errorf("reading the issuer %s: %w", id, err)
 	case state.Record.Home != h.options.Home:
-		return nil, refuse(Forbidden, "ask "+state.Record.Home, "the home of the issuer %s is %s, not this node",
+		return nil, refusal.New(refusal.Forbidden, "ask "+state.Record.Home,
+			"the home of the issuer %s is %s, not this node",
 			id, state.Record.Home)
 	}
 	return state.Record, nil
@@ -254,7 +257,7 @@ func (h *Issuers) change(
 		return nil, asRefusal(err)
 	}
 	if err := next.Follows(previous); err != nil {
-		// not a Refusal: the caller cannot correct it
+		// not a refusal: the caller cannot correct it
 		return nil, fmt.Errorf("this node's own record would be rejected: %w", err)
 	}
 	// What the journal has takes effect sooner or later, so it must not get what the log will refuse.

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -44,7 +45,7 @@ type Issuer struct {
 }
 
 // Create makes an issuer, UNVERIFIED and without signing keys, and returns a first API key with the
-// usual scopes. Errors are a Refusal (Invalid for the name, Forbidden if there are too many issuers) and
+// usual scopes. Errors are a refusal (Invalid for the name, Forbidden if there are too many issuers) and
 // those of the store.
 func (h *Issuers) Create(ctx context.Context, name string) (Issuer, string, error) {
 	return h.create(ctx, "", name)
@@ -104,7 +105,7 @@ func (h *Issuers) write(ctx context.Context, issuer *hostedIssuer, record *proto
 	return nil
 }
 
-// Issuer returns an issuer whose home is this node. Errors are a Refusal (NotFound, or Forbidden
+// Issuer returns an issuer whose home is this node. Errors are a refusal (NotFound, or Forbidden
 // for an issuer of another home) and those of reading.
 func (h *Issuers) Issuer(ctx context.Context, id string) (Issuer, error) {
 	issuer, err := h.issuer(ctx, id)
@@ -201,7 +202,8 @@ func (h *Issuers) SetStatus(
 	ctx context.Context, id string, status protocol.IssuerStatus, reason string,
 ) (*protocol.Issuer, error) {
 	if !plain(reason, maxReason) {
-		return nil, refuse(Invalid, "", "a reason can have at most %d characters, and no control characters", maxReason)
+		return nil, refusal.New(refusal.Invalid, "",
+			"a reason can have at most %d characters, and no control characters", maxReason)
 	}
 	if err := checkPublic(reason); err != nil {
 		return nil, err
@@ -216,8 +218,9 @@ func (h *Issuers) SetStatus(
 			return errUnchanged
 		}
 		if status == protocol.IssuerVerified && d.VerifiedBy == "" {
-			return refuse(Invalid, "an issuer is verified by its domain (POST /issuers/{id}/domain) or by its "+
-				"activity, not by the operator",
+			return refusal.New(refusal.Invalid,
+				"an issuer is verified by its domain (POST /issuers/{id}/domain) or by its activity, "+
+					"not by the operator",
 				"the issuer %s was not verified", id)
 		}
 		if status == protocol.IssuerUnverified {

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -18,13 +19,13 @@ import (
 
 // TestMay checks every status with every action.
 func TestMay(t *testing.T) {
-	const yes, no = hosted.Kind(0), hosted.Forbidden
+	const yes, no = refusal.Kind(0), refusal.Forbidden
 	actions := []hosted.Action{
 		hosted.ActionLookup, hosted.ActionCreate, hosted.ActionDeny, hosted.ActionEdit, hosted.ActionRevoke,
 		hosted.ActionRevokeKey,
 		hosted.ActionManageKeys, hosted.ActionAddKey, hosted.ActionNewAPIKey, hosted.ActionVerifyDomain,
 	}
-	table := map[protocol.IssuerStatus][]hosted.Kind{
+	table := map[protocol.IssuerStatus][]refusal.Kind{
 		//                            look create deny edit revoke rkey manage addkey newapi domain
 		protocol.IssuerVerified:   {yes, yes, yes, yes, yes, yes, yes, yes, yes, yes},
 		protocol.IssuerUnverified: {yes, yes, yes, yes, yes, yes, yes, yes, yes, yes},
@@ -48,11 +49,11 @@ func TestMay(t *testing.T) {
 			for i, action := range actions {
 				want := row[i]
 				if plan == "none" && want == yes && (action == hosted.ActionCreate || action == hosted.ActionDeny) {
-					want = hosted.PaymentRequired
+					want = refusal.PaymentRequired
 				}
 				err := h.May(id, action)
 				wantKind(t, fmt.Sprintf("%s, plan %s: %s", status, plan, action), err, want)
-				var r *hosted.Refusal
+				var r *refusal.Error
 				if want == no && errors.As(err, &r) && !strings.Contains(r.Hint, "spam reports") {
 					t.Errorf("%s, %s: the hint does not give the operator's reason: %s", status, action, r.Hint)
 				}
@@ -70,7 +71,7 @@ func TestMay(t *testing.T) {
 func TestStatus(t *testing.T) {
 	type step struct {
 		status protocol.IssuerStatus
-		kind   hosted.Kind
+		kind   refusal.Kind
 		by     string // expected afterwards
 	}
 	const v, u, r, s = protocol.IssuerVerified, protocol.IssuerUnverified, protocol.IssuerRestricted,
@@ -80,11 +81,11 @@ func TestStatus(t *testing.T) {
 		steps    []step
 	}{
 		"a review keeps the verification": {true, []step{{r, 0, "domain"}, {s, 0, "domain"}, {v, 0, "domain"}}},
-		"removed":                         {true, []step{{s, 0, "domain"}, {u, 0, ""}, {v, hosted.Invalid, ""}}},
+		"removed":                         {true, []step{{s, 0, "domain"}, {u, 0, ""}, {v, refusal.Invalid, ""}}},
 		"from VERIFIED":                   {true, []step{{u, 0, ""}}},
 		"never verified": {false,
-			[]step{{v, hosted.Invalid, ""}, {r, 0, ""}, {v, hosted.Invalid, ""}, {u, 0, ""}}},
-		"not a status": {false, []step{{"GOLD", hosted.Invalid, ""}}},
+			[]step{{v, refusal.Invalid, ""}, {r, 0, ""}, {v, refusal.Invalid, ""}, {u, 0, ""}}},
+		"not a status": {false, []step{{"GOLD", refusal.Invalid, ""}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFakes(t)
@@ -121,21 +122,21 @@ func TestNames(t *testing.T) {
 	key := "desk mir_" + strings.Repeat("a", 43)
 	for _, name := range []string{"", " x", "a\nb", "a\u202eb", strings.Repeat("ü", 201), key} {
 		_, _, err := h.Create(t.Context(), name)
-		wantKind(t, fmt.Sprintf("creating %.10q", name), err, hosted.Invalid)
+		wantKind(t, fmt.Sprintf("creating %.10q", name), err, refusal.Invalid)
 	}
 	id, _ := create(t, h, "News")
 	if _, err := h.SetName(t.Context(), id, "Daily News"); err != nil || issuerOf(t, h, id).Record.Name != "Daily News" {
 		t.Error(err)
 	}
 	_, err := h.SetName(t.Context(), id, "")
-	wantKind(t, "no name", err, hosted.Invalid)
+	wantKind(t, "no name", err, refusal.Invalid)
 	_, err = h.SetStatus(t.Context(), id, protocol.IssuerSuspended, strings.Repeat("x", 501))
-	wantKind(t, "a long reason", err, hosted.Invalid)
+	wantKind(t, "a long reason", err, refusal.Invalid)
 	_, err = h.SetStatus(t.Context(), id, protocol.IssuerSuspended, key)
-	wantKind(t, "a reason with a key", err, hosted.Invalid)
+	wantKind(t, "a reason with a key", err, refusal.Invalid)
 	_, err = h.SetName(t.Context(), id, key)
-	wantKind(t, "a name with a key", err, hosted.Invalid)
-	wantKind(t, "a plan of two lines", h.SetPlan(t.Context(), id, "a\nb", time.Time{}), hosted.Invalid)
+	wantKind(t, "a name with a key", err, refusal.Invalid)
+	wantKind(t, "a plan of two lines", h.SetPlan(t.Context(), id, "a\nb", time.Time{}), refusal.Invalid)
 }
 
 // TestOtherHomes asks about issuers whose home is not this node.
@@ -151,16 +152,16 @@ func TestOtherHomes(t *testing.T) {
 	}
 	f.log = append(f.log, other)
 	err = h.May(other.ID, hosted.ActionCreate)
-	wantKind(t, "another home's issuer", err, hosted.Forbidden)
+	wantKind(t, "another home's issuer", err, refusal.Forbidden)
 	if !strings.Contains(err.Error(), "node2.test") {
 		t.Errorf("the home is not named: %v", err)
 	}
 	for _, id := range []string{"", "issuer_x", protocol.IssuerID(home, strings.Repeat("00", 16))} {
-		wantKind(t, "an unknown issuer", h.May(id, hosted.ActionLookup), hosted.NotFound)
+		wantKind(t, "an unknown issuer", h.May(id, hosted.ActionLookup), refusal.NotFound)
 		_, err := h.Issuer(t.Context(), id)
-		wantKind(t, "an unknown issuer", err, hosted.NotFound)
+		wantKind(t, "an unknown issuer", err, refusal.NotFound)
 		_, err = h.RevokeKey(t.Context(), id, "", time.Time{})
-		wantKind(t, "an unknown issuer's key", err, hosted.NotFound)
+		wantKind(t, "an unknown issuer's key", err, refusal.NotFound)
 	}
 }
 
@@ -171,7 +172,7 @@ func TestList(t *testing.T) {
 		create(t, h, fmt.Sprint("Issuer ", i))
 	}
 	_, _, err := h.Create(t.Context(), "one too many")
-	wantKind(t, "an eighth of seven issuers", err, hosted.Forbidden)
+	wantKind(t, "an eighth of seven issuers", err, refusal.Forbidden)
 	var ids []string
 	for after := ""; ; {
 		page, err := h.List(t.Context(), after, 3)
@@ -236,7 +237,7 @@ func TestInterruptedCreate(t *testing.T) {
 		clear(f.state)
 		h := f.open(t)
 		_, err := h.Authenticate(key)
-		wantKind(t, "a key of the lost document", err, hosted.Unauthenticated)
+		wantKind(t, "a key of the lost document", err, refusal.Unauthenticated)
 		wantKind(t, "writing", h.May(id, hosted.ActionCreate), 0)
 		secret, _, err := h.NewAPIKey(t.Context(), id, "again", []hosted.Scope{hosted.ScopeWrite}, time.Time{})
 		if err != nil {

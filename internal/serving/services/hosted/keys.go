@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
@@ -21,7 +22,7 @@ type challenge struct {
 }
 
 // Challenge returns 64 random hex digits. A new key has to sign them within ten minutes, in the
-// form of protocol.PossessionText. Each is valid for one key. The error is a Refusal: that of
+// form of protocol.PossessionText. Each is valid for one key. The error is a refusal: that of
 // [Issuers.May] for ActionAddKey.
 func (h *Issuers) Challenge(ctx context.Context, id string) (text string, expires time.Time, err error) {
 	if err := h.May(id, ActionAddKey); err != nil {
@@ -61,7 +62,7 @@ func (issuer *hostedIssuer) useChallenge(text string, now time.Time) bool {
 // algorithm may be "". The signature, in any form that protocol.ParseSignature reads, is the new
 // key's signature of the challenge, which proves possession of the private key. A challenge is used
 // up once a signature was checked against it. A revoked key cannot be added again. Errors are a
-// Refusal and those of the store.
+// refusal and those of the store.
 func (h *Issuers) AddKey(
 	ctx context.Context, id, algorithm, publicKey, challenge, signature string,
 ) (protocol.IssuerKey, error) {
@@ -84,15 +85,15 @@ func (h *Issuers) AddKey(
 		return protocol.IssuerKey{}, err
 	}
 	if !issuer.useChallenge(challenge, h.options.Now()) {
-		return protocol.IssuerKey{}, refuse(Invalid,
-			"a challenge is valid for ten minutes and for one key; POST /issuers/"+
-				id+"/keys/challenge returns a new one",
+		return protocol.IssuerKey{}, refusal.New(refusal.Invalid,
+			"a challenge is valid for ten minutes and for one key; "+
+				"POST /issuers/"+id+"/keys/challenge returns a new one",
 			"the challenge belongs to another issuer, was already used, or has expired")
 	}
 	if text := protocol.PossessionText(id, challenge); !key.Verify(text, sig) {
-		return protocol.IssuerKey{}, refuse(Invalid,
-			"ask for a new challenge, then sign exactly these bytes with the private key, without a newline: "+
-				string(text),
+		return protocol.IssuerKey{}, refusal.New(refusal.Invalid,
+			"ask for a new challenge, then sign exactly these bytes with the private key, "+
+				"without a newline: "+string(text),
 			"the signature of the challenge does not verify with this key")
 	}
 	return h.AdmitKey(ctx, id, key)
@@ -122,13 +123,15 @@ func addKey(d *protocol.IssuerDraft, key *protocol.IssuerKey, now time.Time) err
 	at := indexKey(d.Keys, key.Fingerprint)
 	switch {
 	case at >= 0 && d.Keys[at].RevokedAt.IsZero():
-		return refuse(Invalid, "", "the issuer already has the key %s", key.Fingerprint)
+		return refusal.New(refusal.Invalid, "", "the issuer already has the key %s", key.Fingerprint)
 	case at >= 0:
-		return refuse(Invalid, "create a new key pair", "the key %s was revoked, and cannot be added again",
+		return refusal.New(refusal.Invalid, "create a new key pair",
+			"the key %s was revoked, and cannot be added again",
 			key.Fingerprint)
 	case len(d.Keys) >= protocol.MaxIssuerKeys:
-		return refuse(Invalid, "revoked keys count, since their signatures must stay verifiable; create another "+
-			"issuer at this node, and take your statements along with `mir issuer migrate`",
+		return refusal.New(refusal.Invalid,
+			"revoked keys count, since their signatures must stay verifiable; "+
+				"create another issuer at this node, and take your statements along with `mir issuer migrate`",
 			"the issuer has had %d keys, the maximum", len(d.Keys))
 	}
 	key.Created = now
@@ -142,7 +145,7 @@ func indexKey(keys []protocol.IssuerKey, fingerprint string) int {
 
 // RevokeKey revokes a key: this node accepts nothing more that it signs. compromisedAt is the time
 // since when others may have had the private key, or zero. A key that is already revoked is
-// returned unchanged. Errors are a Refusal (NotFound, or Invalid for a time in the future) and
+// returned unchanged. Errors are a refusal (NotFound, or Invalid for a time in the future) and
 // those of the store.
 func (h *Issuers) RevokeKey(
 	ctx context.Context, id, fingerprint string, compromisedAt time.Time,
@@ -156,12 +159,13 @@ func (h *Issuers) RevokeKey(
 		at := indexKey(d.Keys, fingerprint)
 		switch {
 		case at < 0:
-			return refuse(NotFound, "a fingerprint is the SHA-256 of the public key's bytes; GET /issuers/"+id+
-				" lists them", "the issuer has no key %s", untrusted.Quote(fingerprint))
+			return refusal.New(refusal.NotFound,
+				"a fingerprint is the SHA-256 of the public key's bytes; GET /issuers/"+id+" lists them",
+				"the issuer has no key %s", untrusted.Quote(fingerprint))
 		case !d.Keys[at].RevokedAt.IsZero():
 			return errUnchanged
 		case compromisedAt.Truncate(time.Millisecond).After(now): // now has only whole milliseconds
-			return refuse(Invalid, "leave it out if nobody else had the key",
+			return refusal.New(refusal.Invalid, "leave it out if nobody else had the key",
 				"compromisedAt %s is in the future", compromisedAt.UTC().Format(time.RFC3339))
 		}
 		d.Keys[at].RevokedAt, d.Keys[at].CompromisedAt = now, compromisedAt.UTC().Truncate(time.Millisecond)

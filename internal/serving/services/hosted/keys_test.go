@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
@@ -91,12 +92,12 @@ func TestKeys(t *testing.T) {
 		t.Errorf("the record has %+v", record.Keys)
 	}
 	_, err = addKey(t, h, id, ed25519Pair(1))
-	wantKind(t, "the same key again", err, hosted.Invalid)
+	wantKind(t, "the same key again", err, refusal.Invalid)
 
 	_, err = h.RevokeKey(t.Context(), id, first.Fingerprint, now().Add(time.Hour))
-	wantKind(t, "compromised tomorrow", err, hosted.Invalid)
+	wantKind(t, "compromised tomorrow", err, refusal.Invalid)
 	_, err = h.RevokeKey(t.Context(), id, strings.Repeat("0", 64), time.Time{})
-	wantKind(t, "no such key", err, hosted.NotFound)
+	wantKind(t, "no such key", err, refusal.NotFound)
 	since := now().Add(-48 * time.Hour)
 	revoked, err := h.RevokeKey(t.Context(), id, first.Fingerprint, since)
 	if err != nil || revoked.RevokedAt.IsZero() || !revoked.CompromisedAt.Equal(since.Truncate(time.Millisecond)) ||
@@ -109,7 +110,7 @@ func TestKeys(t *testing.T) {
 		t.Errorf("a second revocation: %+v, %v, %d records", restarted, err, len(f.log)-records)
 	}
 	_, err = addKey(t, h, id, ed25519Pair(1))
-	wantKind(t, "a revoked key again", err, hosted.Invalid)
+	wantKind(t, "a revoked key again", err, refusal.Invalid)
 	if _, err := addKey(t, h, mustOther(t, h), ed25519Pair(1)); err != nil {
 		t.Errorf("another issuer with the same key: %v", err)
 	}
@@ -145,14 +146,14 @@ func TestPossession(t *testing.T) {
 			c.signature = p.sign([]byte(c.challenge))
 		}
 		_, err := h.AddKey(t.Context(), id, c.algorithm, c.public, c.challenge, c.signature)
-		wantKind(t, c.name, err, hosted.Invalid)
+		wantKind(t, c.name, err, refusal.Invalid)
 	}
 	// No signature was checked so far, so the challenge is still valid, once.
 	if _, err := h.AddKey(t.Context(), id, "Ed25519", p.public, mine, p.sign(text(mine))); err != nil {
 		t.Error(err)
 	}
 	_, err := h.AddKey(t.Context(), id, "", thief.public, mine, thief.sign(text(mine)))
-	wantKind(t, "a challenge used twice", err, hosted.Invalid)
+	wantKind(t, "a challenge used twice", err, refusal.Invalid)
 	if keys := issuerOf(t, h, id).Record.Keys; len(keys) != 1 {
 		t.Errorf("%d keys", len(keys))
 	}
@@ -171,19 +172,19 @@ func TestChallenges(t *testing.T) {
 		}
 		old := challenge(t, h, id)
 		time.Sleep(10 * time.Minute)
-		wantKind(t, "after ten minutes", try(old), hosted.Invalid)
+		wantKind(t, "after ten minutes", try(old), refusal.Invalid)
 		first := challenge(t, h, id)
 		for range hosted.MaxChallenges {
 			challenge(t, h, id)
 		}
-		wantKind(t, "with eight later ones", try(first), hosted.Invalid)
+		wantKind(t, "with eight later ones", try(first), refusal.Invalid)
 		last := challenge(t, h, id)
 		if _, err := h.SetStatus(t.Context(), id, protocol.IssuerRestricted, ""); err != nil {
 			t.Fatal(err)
 		}
-		wantKind(t, "under review", try(last), hosted.Forbidden)
+		wantKind(t, "under review", try(last), refusal.Forbidden)
 		_, _, err := h.Challenge(t.Context(), id)
-		wantKind(t, "a challenge under review", err, hosted.Forbidden)
+		wantKind(t, "a challenge under review", err, refusal.Forbidden)
 	})
 }
 
@@ -201,5 +202,5 @@ func TestMostKeys(t *testing.T) {
 		}
 	}
 	_, err := addKey(t, h, id, ed25519Pair(1))
-	wantKind(t, "a 33rd key", err, hosted.Invalid)
+	wantKind(t, "a 33rd key", err, refusal.Invalid)
 }

@@ -3,6 +3,7 @@ package hosted
 import (
 	"unicode"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 )
 
@@ -13,10 +14,10 @@ func checkName(name string) error {
 	for _, r := range name {
 		switch {
 		case untrusted.IsCheckMark(r):
-			return refuse(Invalid, "remove it; to show who you are, verify your domain",
+			return refusal.New(refusal.Invalid, "remove it; to show who you are, verify your domain",
 				"the name contains the character %U, which readers could take for a mark of verification", r)
 		case isUnusualBlank(r):
-			return refuse(Invalid, "remove it, or use an ordinary space",
+			return refusal.New(refusal.Invalid, "remove it, or use an ordinary space",
 				"the name contains the character %U, which readers cannot see", r)
 		}
 	}

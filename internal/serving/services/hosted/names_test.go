@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"mirnode/internal/serving/services/hosted"
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 
@@ -14,7 +14,7 @@ func TestNewNamesHaveNoCheckMarksOrInvisibleCharacters(t *testing.T) {
 	id, _ := create(t, h, "Le\u00a0Monde\u3000新聞")
 	for _, name := range []string{"Herald ✓ Verified", "Herald ✅", "Herald ☑\ufe0f", "Her\u200aald", "Herald\ufffc"} {
 		_, _, err := h.Create(t.Context(), name)
-		wantKind(t, fmt.Sprintf("creating %+q", name), err, hosted.Invalid)
+		wantKind(t, fmt.Sprintf("creating %+q", name), err, refusal.Invalid)
 
 		// Homes that run an older version still sign such names, and mirrors must take them.
 		record := issuerOf(t, h, id).Record

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
@@ -22,7 +23,8 @@ func isOrganisation(id string) bool {
 
 func checkOrganisation(id string) error {
 	if !isOrganisation(id) {
-		return refuse(Invalid, "an organisation's ID is org_ and 32 hex digits", "%s is not an organisation's ID",
+		return refusal.New(refusal.Invalid, "an organisation's ID is org_ and 32 hex digits",
+			"%s is not an organisation's ID",
 			untrusted.Quote(id))
 	}
 	return nil
@@ -30,7 +32,7 @@ func checkOrganisation(id string) error {
 
 // CreateFor is Create for an organisation, which may have at most Policy.PerOrganisation issuers.
 // The account of the context's caller may create five times as many in all its organisations.
-// Further errors are a Refusal for the organisation's ID (Invalid) and for one issuer too many
+// Further errors are a refusal for the organisation's ID (Invalid) and for one issuer too many
 // (Forbidden).
 func (h *Issuers) CreateFor(ctx context.Context, organisation, name string) (Issuer, string, error) {
 	if err := checkOrganisation(organisation); err != nil {
@@ -47,7 +49,7 @@ func (h *Issuers) checkRoom(organisation string) error {
 		return h.full()
 	}
 	if n := len(h.organisations[organisation]); organisation != "" && n >= h.options.Policy.PerOrganisation {
-		return refuse(Forbidden, "use one of them, or ask the operator of "+h.options.Home+" for more",
+		return refusal.New(refusal.Forbidden, "use one of them, or ask the operator of "+h.options.Home+" for more",
 			"the organisation has %d issuers, which is the limit", n)
 	}
 	return nil
@@ -55,7 +57,7 @@ func (h *Issuers) checkRoom(organisation string) error {
 
 // SetOrganisation gives an issuer to an organisation, or releases it for "". An issuer of another
 // organisation has to be released first. PerOrganisation does not apply. The issuer's API keys
-// keep working, but for the issuer alone (see [Caller]). Errors are a Refusal (Invalid, NotFound,
+// keep working, but for the issuer alone (see [Caller]). Errors are a refusal (Invalid, NotFound,
 // Forbidden) and those of the store.
 func (h *Issuers) SetOrganisation(ctx context.Context, id, organisation string) error {
 	if organisation != "" {
@@ -73,8 +75,9 @@ func (h *Issuers) SetOrganisation(ctx context.Context, id, organisation string) 
 	case before == organisation:
 		return nil
 	case before != "" && organisation != "":
-		return refuse(Invalid, "its organisation has to release it first", "the issuer %s belongs to another "+
-			"organisation", id)
+		return refusal.New(refusal.Invalid, "its organisation has to release it first",
+			"the issuer %s belongs to another "+
+				"organisation", id)
 	}
 	err = h.rewrite(ctx, issuer, func(d *document) { d.Organisation, d.Moves = organisation, d.Moves+1 })
 	if err != nil {
@@ -131,7 +134,7 @@ func (h *Issuers) leave(organisation, id string) {
 }
 
 // HasDomain returns nil if a VERIFIED issuer of the caller's payer has verified the domain, which is in
-// lower case, or a Refusal of kind Forbidden. For a caller that is IssuerOnly, no other issuer
+// lower case, or a refusal of kind Forbidden. For a caller that is IssuerOnly, no other issuer
 // counts. It reads memory only.
 func (h *Issuers) HasDomain(caller Caller, domain string) error {
 	h.mu.RLock()
@@ -149,6 +152,7 @@ func (h *Issuers) HasDomain(caller Caller, domain string) error {
 			return nil
 		}
 	}
-	return refuse(Forbidden, "prove that it is yours: POST /issuers/"+caller.Issuer+"/domain, or mir issuer "+
-		"verify-domain "+domain, "the API key's issuer has not verified the domain %s", domain)
+	return refusal.New(refusal.Forbidden,
+		"prove that it is yours: POST /issuers/"+caller.Issuer+"/domain, or mir issuer verify-domain "+domain,
+		"the API key's issuer has not verified the domain %s", domain)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 )
 
@@ -40,10 +41,10 @@ func TestOrganisations(t *testing.T) {
 		made = append(made, issuer.Record.ID)
 	}
 	_, _, err := h.CreateFor(t.Context(), press, "News")
-	wantKind(t, "a third issuer", err, hosted.Forbidden)
+	wantKind(t, "a third issuer", err, refusal.Forbidden)
 	for _, odd := range []string{"", "org_", strings.ToUpper(press), press + "0", made[0], press[:34] + "xy"} {
 		_, _, err := h.CreateFor(t.Context(), odd, "News")
-		wantKind(t, odd, err, hosted.Invalid)
+		wantKind(t, odd, err, refusal.Invalid)
 	}
 
 	if err := h.SetOrganisation(t.Context(), alone, press); err != nil { // the limit is for making them
@@ -51,9 +52,9 @@ func TestOrganisations(t *testing.T) {
 	}
 	payer(press, press)
 	want(press, append(made, alone)...)
-	wantKind(t, "another's issuer", h.SetOrganisation(t.Context(), alone, shops), hosted.Invalid)
-	wantKind(t, "no organisation", h.SetOrganisation(t.Context(), alone, "press"), hosted.Invalid)
-	wantKind(t, "no issuer", h.SetOrganisation(t.Context(), "issuer_"+strings.Repeat("0", 32), press), hosted.NotFound)
+	wantKind(t, "another's issuer", h.SetOrganisation(t.Context(), alone, shops), refusal.Invalid)
+	wantKind(t, "no organisation", h.SetOrganisation(t.Context(), alone, "press"), refusal.Invalid)
+	wantKind(t, "no issuer", h.SetOrganisation(t.Context(), "issuer_"+strings.Repeat("0", 32), press), refusal.NotFound)
 
 	h = f.open(t, small) // a restart
 	want(press, append(made, alone)...)

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"time"
+
+	"mirnode/internal/base/refusal"
 )
 
 // plansSpace is the space of the store's state that has the plans of organisations, by their IDs.
@@ -81,7 +83,7 @@ func (h *Issuers) checkPlan(d *document, action Action) error {
 	if p.Name != "" {
 		what = fmt.Sprintf("the plan %s ended at %s", p.Name, p.Until.UTC().Format(time.RFC3339))
 	}
-	return refuse(PaymentRequired, "ask the operator of "+h.options.Home+
+	return refusal.New(refusal.PaymentRequired, "ask the operator of "+h.options.Home+
 		" for a plan; look-ups and revocations need none", "an active plan is needed to %s, and %s", action, what)
 }
 
@@ -91,11 +93,13 @@ func (h *Issuers) checkPlan(d *document, action Action) error {
 func (h *Issuers) SetPlan(ctx context.Context, id, name string, until time.Time) error {
 	switch {
 	case !plain(name, maxPlan):
-		return refuse(Invalid, "", "a plan's name can have at most %d characters, and no control characters", maxPlan)
+		return refusal.New(refusal.Invalid, "",
+			"a plan's name can have at most %d characters, and no control characters", maxPlan)
 	case !until.IsZero() && name == "":
-		return refuse(Invalid, "name the plan, or leave out the expiry time", "an expiry time requires a plan")
+		return refusal.New(refusal.Invalid, "name the plan, or leave out the expiry time",
+			"an expiry time requires a plan")
 	case !until.IsZero() && !until.After(h.options.Now()):
-		return refuse(Invalid, `"" as the plan's name ends it now`, "%s is not in the future",
+		return refusal.New(refusal.Invalid, `"" as the plan's name ends it now`, "%s is not in the future",
 			until.UTC().Format(time.RFC3339))
 	}
 	issuer, err := h.lockIssuer(ctx, id)

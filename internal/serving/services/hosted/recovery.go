@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -198,7 +199,7 @@ func (h *Issuers) restore(ctx context.Context, id string) error {
 		return err
 	}
 	issuer, err := h.adopt(record)
-	if _, full := errors.AsType[*Refusal](err); full {
+	if _, full := errors.AsType[*refusal.Error](err); full {
 		h.options.Logger.Warn("cannot restore an issuer of this home", "issuer", id, "error", err)
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 
@@ -17,14 +18,15 @@ const (
 
 // Rename signs a record with a new name for an issuer. The earlier records stay in the log, so
 // every node shows the earlier names. Giving the present name changes nothing. The errors are a
-// Refusal (Invalid for the name; Forbidden if the operator withholds the name, or after too many
+// refusal (Invalid for the name; Forbidden if the operator withholds the name, or after too many
 // renames) and those of the store.
 func (h *Issuers) Rename(ctx context.Context, id, name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
 	if protocol.IsIssuerID(name) { // a record with the ID as its name means that the name is withheld
-		return refuse(Invalid, "choose the name by which readers know you", "an issuer's ID cannot be a name")
+		return refusal.New(refusal.Invalid, "choose the name by which readers know you",
+			"an issuer's ID cannot be a name")
 	}
 	issuer, err := h.lockIssuer(ctx, id)
 	if err != nil {
@@ -36,19 +38,20 @@ func (h *Issuers) Rename(ctx context.Context, id, name string) error {
 		return fmt.Errorf("reading the issuer's names: %w", err)
 	}
 	if state.Left() != nil {
-		return refuse(Forbidden, "rename it at "+state.Present().Record.Home, "the issuer has moved to another ID")
+		return refusal.New(refusal.Forbidden, "rename it at "+state.Present().Record.Home,
+			"the issuer has moved to another ID")
 	}
 	_, err = h.change(ctx, issuer, func(d *protocol.IssuerDraft, now time.Time) error {
 		former := state.FormerNames()
 		switch {
 		case h.options.Withheld.Issuer(id) != nil:
-			return refuse(Forbidden, "ask the operator of "+h.options.Home,
+			return refusal.New(refusal.Forbidden, "ask the operator of "+h.options.Home,
 				"the issuer's name is withheld, so it cannot be changed")
 		case d.Name == name:
 			return errUnchanged
 		case len(former) >= maxRenames && now.Sub(former[maxRenames-1].Until) < renamePeriod:
 			next := former[maxRenames-1].Until.Add(renamePeriod)
-			return refuse(Forbidden, "you can change it again from "+next.Format(time.RFC3339),
+			return refusal.New(refusal.Forbidden, "you can change it again from "+next.Format(time.RFC3339),
 				"the issuer has already changed its name %d times in the last 30 days", maxRenames)
 		}
 		d.Name = name

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/restore/restoretest"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -58,8 +59,8 @@ func TestARestoreBringsBackNoAPIKey(t *testing.T) {
 	succeed(t, atOnce, later, h.RevokeAPIKey(ctx, id, ids["revoked"]), h.SetOrganisation(ctx, moved, ""))
 
 	h = restore()
-	for label, want := range map[string]hosted.Kind{
-		"revoked": hosted.Unauthenticated, "rotated": hosted.Unauthenticated, "overlapping": 0,
+	for label, want := range map[string]refusal.Kind{
+		"revoked": refusal.Unauthenticated, "rotated": refusal.Unauthenticated, "overlapping": 0,
 	} {
 		_, err := h.Authenticate(secrets[label])
 		wantKind(t, label, err, want)
@@ -99,7 +100,7 @@ func TestARestoreWithoutPeersLiftsNoRestriction(t *testing.T) {
 	succeed(t, err)
 
 	h = restore()
-	wantKind(t, "suspended, before its record is corrected", h.May(suspended, hosted.ActionCreate), hosted.Forbidden)
+	wantKind(t, "suspended, before its record is corrected", h.May(suspended, hosted.ActionCreate), refusal.Forbidden)
 	wantKind(t, "pardoned", h.May(pardoned, hosted.ActionCreate), 0)
 	release, err := h.LockRecord(ctx, robbed) // as before an assertion is verified
 	succeed(t, err)

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -128,7 +129,7 @@ func (h *Issuers) recheckDoubted(ctx context.Context) {
 			return
 		case id := <-h.doubted:
 			_, err := h.RecheckDomain(ctx, id)
-			if _, refused := errors.AsType[*Refusal](err); err != nil && !refused && ctx.Err() == nil {
+			if _, refused := errors.AsType[*refusal.Error](err); err != nil && !refused && ctx.Err() == nil {
 				h.options.Logger.Warn("cannot check an issuer's domain", "issuer", id, "error", err)
 			}
 		}
@@ -136,7 +137,7 @@ func (h *Issuers) recheckDoubted(ctx context.Context) {
 }
 
 func (h *Issuers) warn(what string, issuer *hostedIssuer, err error) {
-	var verdict *Refusal
+	var verdict *refusal.Error
 	if !errors.As(err, &verdict) {
 		h.options.Logger.Warn(what, "issuer", issuer.id, "error", err)
 	}

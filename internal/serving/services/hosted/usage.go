@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/refusal"
+
 	"golang.org/x/sync/errgroup"
 )
 
@@ -105,7 +107,7 @@ func (h *Issuers) loadUsage() error {
 }
 
 // Charge counts n uses against the quotas of the caller's payer, or as many as are left, and returns
-// how many it counted. If that is not all, the error is a Refusal of kind TooMany, which says when the
+// how many it counted. If that is not all, the error is a refusal of kind TooMany, which says when the
 // quota begins anew. It reads memory only; the counts are on disk within a minute.
 func (h *Issuers) Charge(caller Caller, use Use, n int) (counted int, err error) {
 	now := h.options.Now().UTC()
@@ -120,8 +122,8 @@ func (h *Issuers) Charge(caller Caller, use Use, n int) (counted int, err error)
 			continue
 		}
 		again := per.next(now)
-		n, err = left, &Refusal{
-			Kind: TooMany, RetryAfter: again.Sub(now),
+		n, err = left, &refusal.Error{
+			Kind: refusal.TooMany, RetryAfter: again.Sub(now),
 			Message: fmt.Sprintf("the plan's quota of %d %s per %s is used up", quota, use, per),
 			Hint: fmt.Sprintf("the quota resets at %s; the operator of %s can give you a larger plan",
 				again.Format(time.RFC3339), h.options.Home),
@@ -168,7 +170,7 @@ type Count struct {
 	Resets time.Time `json:"resetsAt"`
 }
 
-// Usage returns what the payer of an issuer used. Errors are a Refusal (NotFound, Forbidden) and those
+// Usage returns what the payer of an issuer used. Errors are a refusal (NotFound, Forbidden) and those
 // of reading.
 func (h *Issuers) Usage(ctx context.Context, id string) (Usage, error) {
 	issuer, err := h.issuer(ctx, id)

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/store"
 )
@@ -67,7 +68,7 @@ func TestQuotas(t *testing.T) {
 		if err := h.SetPlan(t.Context(), first, "shop", time.Now().Add(31*day)); err != nil {
 			t.Fatal(err)
 		}
-		charge := func(what, key string, n int, want hosted.Kind, wait time.Duration) {
+		charge := func(what, key string, n int, want refusal.Kind, wait time.Duration) {
 			t.Helper()
 			caller, err := h.Authenticate(key)
 			if err != nil {
@@ -78,7 +79,7 @@ func TestQuotas(t *testing.T) {
 			if err == nil && counted != n || err != nil && counted >= n {
 				t.Errorf("%s: %d of %d were counted", what, counted, n)
 			}
-			var r *hosted.Refusal
+			var r *refusal.Error
 			if errors.As(err, &r) && r.RetryAfter != wait {
 				t.Errorf("%s: again in %v, want %v: %s; %s", what, r.RetryAfter, wait, r.Message, r.Hint)
 			}
@@ -87,9 +88,9 @@ func TestQuotas(t *testing.T) {
 		charge("three more, of another issuer", secondKey, 3, 0, 0)
 		time.Sleep(61 * time.Second) // what is older than a minute survives a crash
 		h = open()
-		charge("one more after a crash", firstKey, 1, hosted.TooMany, day-61*time.Second)
+		charge("one more after a crash", firstKey, 1, refusal.TooMany, day-61*time.Second)
 		time.Sleep(day - 61*time.Second)
-		charge("six the next day, of which five count", firstKey, 6, hosted.TooMany, 30*day)
+		charge("six the next day, of which five count", firstKey, 6, refusal.TooMany, 30*day)
 		f.set(func() { f.failPut = store.ErrReadOnly })
 		if err := h.SaveUsage(t.Context()); !errors.Is(err, store.ErrReadOnly) {
 			t.Error(err)
@@ -99,7 +100,7 @@ func TestQuotas(t *testing.T) {
 			t.Error(err)
 		}
 		h = open()
-		charge("the month's last", firstKey, 1, hosted.TooMany, 30*day)
+		charge("the month's last", firstKey, 1, refusal.TooMany, 30*day)
 		usage, err := h.Usage(t.Context(), second)
 		if err != nil || usage.Payer != shops || usage.Plan != "shop" || usage.Tier != "shop" || len(usage.Counts) != 10 {
 			t.Errorf("Usage() = %+v, %v, want the organisation's plan shop, with ten counts", usage, err)
@@ -107,7 +108,7 @@ func TestQuotas(t *testing.T) {
 		if err := errors.Join(h.SetOrganisation(t.Context(), first, ""), h.SetPlan(t.Context(), first, "shop", time.Time{})); err != nil {
 			t.Error(err)
 		}
-		charge("after it left the organisation", firstKey, 1, hosted.TooMany, 30*day)
+		charge("after it left the organisation", firstKey, 1, refusal.TooMany, 30*day)
 		if err := errors.Join(h.SetPlan(t.Context(), first, "", time.Time{}), h.SetOrganisation(t.Context(), first, shops)); err != nil {
 			t.Error(err)
 		}

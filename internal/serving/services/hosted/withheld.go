@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
 
@@ -12,7 +13,7 @@ import (
 // operator withheld it. It does nothing for an issuer of another node. The errors are those of the store.
 func (h *Issuers) RestoreName(ctx context.Context, id string) error {
 	issuer, err := h.lockIssuer(ctx, id)
-	if _, refused := errors.AsType[*Refusal](err); refused {
+	if _, refused := errors.AsType[*refusal.Error](err); refused {
 		return nil
 	}
 	if err != nil {
