@@ -41,6 +41,11 @@ func (d *texts) TXT(_ context.Context, name string) ([]string, error) {
 	return d.records[name], d.fault
 }
 
+func (d *texts) TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error) {
+	values, err := d.TXT(ctx, name)
+	return values, 0, err
+}
+
 func (d *texts) set(name, value string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -100,6 +100,8 @@ func (d *domains) FindKey(ctx context.Context, domain, fingerprint string) (prot
 	return protocol.FoundKey{}, &protocol.Error{Code: protocol.KeyNotFound, Message: domain + " publishes no key with this fingerprint", Hint: "publish it"}
 }
 
+func (*domains) Refresh(context.Context, string) {}
+
 func (d *domains) Known(domain, _ string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

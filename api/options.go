@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/serving/moderation/budget"
 	"mirnode/internal/serving/moderation/erasure"
 	"mirnode/internal/serving/moderation/withholding"
+	"mirnode/internal/serving/rules/metered"
 	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/rules/private"
 	"mirnode/internal/serving/rules/sharing"
@@ -51,7 +52,7 @@ const (
 type Options struct {
 	Store    Store
 	Keys     Keys
-	Verifier Verifier
+	Verifier metered.Algorithm
 	Logger   *slog.Logger
 	Now      func() time.Time
 	Checks   []Check

@@ -112,6 +112,8 @@ func (d *disk) LogStatus(origin string) (store.LogStatus, bool) {
 
 func (*disk) Await(_, _ string) {}
 
+func (*disk) Unbroken() bool { return false }
+
 func (*disk) Unheld() error { return nil }
 
 func (d *disk) AppendStatement(_ context.Context, s protocol.Statement) (store.Appended, error) {

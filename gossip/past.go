@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"mirnode/gossip/internal/past"
-	"mirnode/internal/serving/trust/roll"
 )
 
 type (
@@ -17,22 +16,14 @@ type (
 )
 
 // openPast makes the keeper of earlier logs, if the options ask for one. It shares the mirror's observers.
-func (f *Federation) openPast(o Options) (err error) {
+func (f *Federation) openPast(o Options) {
 	if o.Past == nil {
-		return nil
+		return
 	}
-	options := past.Options{
+	f.past = past.New(past.Options{
 		Evidence: *o.Past, Origin: o.Origin, Key: o.Key, Registry: f.registry, Client: f.client, Mirror: f.mirror,
-		Coverage: f.coverage, Now: o.Now, Logger: o.Logger,
-	}
-	if m, ok := f.mirror.(interface{ Roll() *roll.Roll }); ok {
-		options.Roll = m.Roll()
-	} else {
-		own := roll.Options{Node: o.Origin.Domain, Quorum: o.Past.Quorum, Store: o.Past.Store, Peers: f.registry}
-		options.Roll, err = roll.Open(own)
-	}
-	f.past = past.New(options)
-	return err
+		Roll: f.mirror.Roll(), Coverage: f.coverage, Now: o.Now, Logger: o.Logger,
+	})
 }
 
 // keepPast fetches the logs that their nodes no longer write.

@@ -280,8 +280,7 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 // leftAlone reports whether the operator has removed the last peer, and the log holds everything that
 // this machine has signed.
 func (f *Federation) leftAlone() bool {
-	s, ok := f.o.Store.(interface{ Unbroken() bool })
-	return ok && s.Unbroken() && len(f.registry.Named()) == 0 && len(f.registry.Admitted()) == 0
+	return f.o.Store.Unbroken() && len(f.registry.Named()) == 0 && len(f.registry.Admitted()) == 0
 }
 
 // explainWait says for whom the local log waits, in the log and in the store's errors.

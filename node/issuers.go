@@ -284,3 +284,9 @@ type noIssuers struct{}
 func (noIssuers) Issuer(_ context.Context, id string) (*issuers.State, error) {
 	return nil, fmt.Errorf("the issuer %.60q: %w", id, store.ErrNotFound)
 }
+
+// CheckFirst does nothing.
+func (noIssuers) CheckFirst(string) {}
+
+// Changes always returns 0.
+func (noIssuers) Changes() uint64 { return 0 }

@@ -141,7 +141,7 @@ func (m *Mirror) needed(logStatus store.LogStatus) (*confirmation, error) {
 		named = named || p.Configured
 	}
 	for _, p := range all {
-		if (named && !p.Configured) || m.hasClosed(p.Domain) {
+		if (named && !p.Configured) || m.registry.Closed(p.Domain) {
 			continue
 		}
 		least := cosigned[p.Domain]

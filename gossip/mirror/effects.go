@@ -50,8 +50,8 @@ func (e *effects) note(outcomes []store.Outcome, m *Mirror) {
 		}
 		switch r := o.Record.(type) {
 		case *protocol.Claim:
-			if requests, ok := m.requests.(storedClaims); ok {
-				requests.Stored(r)
+			if m.requests != nil {
+				m.requests.Stored(r)
 			}
 			if _, waits := m.notices.of(r); waits {
 				e.noticed = append(e.noticed, r)

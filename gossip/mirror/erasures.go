@@ -21,11 +21,10 @@ type ErasureRequests interface {
 	Erased(claim *protocol.Claim) *store.ErasedError
 	// Repeats reports whether a notice only repeats a request for the sake of older nodes.
 	Repeats(notice *protocol.Erasure) bool
+	// Stored is told of each claim once it is stored, because another log may have brought its
+	// request in the meantime. It must not block.
+	Stored(claim *protocol.Claim)
 }
-
-// storedClaims is implemented by [ErasureRequests] that want to hear of each claim once it is stored.
-// Another log may have brought its request in the meantime. Stored must not block.
-type storedClaims interface{ Stored(claim *protocol.Claim) }
 
 // KeyAges compares the keys of a domain. It is safe for concurrent use.
 type KeyAges interface {
@@ -48,7 +47,7 @@ func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure, arrived time.T
 		return nil
 	case m.requests != nil && m.requests.Repeats(e) && e.Node != m.own.Origin.Domain:
 		return nil
-	case m.trusted[e.Node] && !m.hasClosed(e.Node), e.Node == m.own.Origin.Domain:
+	case m.trusted[e.Node] && !m.registry.Closed(e.Node), e.Node == m.own.Origin.Domain:
 		return m.erase(ctx, e.Record, e.Reason)
 	case e.Node == e.ClaimDomain:
 		began, err := m.newestLogBegan(ctx, e.Node)

@@ -100,12 +100,7 @@ func (p *activePull) arrived(ctx context.Context, start uint64, entries []protoc
 
 // relays reports whether the node follows a domain's log through its peers.
 func (m *Mirror) relays(domain string) bool {
-	registry, ok := m.registry.(interface {
-		RelayedOf(domain string) (peers.RelayedLog, bool)
-	})
-	if ok {
-		_, ok = registry.RelayedOf(domain)
-	}
+	_, ok := m.registry.RelayedOf(domain)
 	return ok
 }
 

@@ -79,6 +79,8 @@ type Client interface {
 
 // Registry lists the peers. It is safe for concurrent use and answers from memory.
 type Registry interface {
+	roll.Peers
+
 	// Admitted returns the peers whose logs we mirror.
 	Admitted() []peers.Peer
 	// Peer returns the admitted peer of a domain.
@@ -92,6 +94,17 @@ type Registry interface {
 	HeldUp(domain string, err error)
 	// Wake has the domain's descriptor read again soon.
 	Wake(domain string)
+
+	// Closed reports whether a node has closed. Whoever answers in its name may be the domain's next
+	// owner. AllClosed reports that of all named peers.
+	Closed(domain string) bool
+	AllClosed() bool
+	// Retired returns where a log ends, if its node no longer writes it. RetiredKey returns the key
+	// of such a log.
+	Retired(origin string) (peers.RetiredLog, bool)
+	RetiredKey(domain, fingerprint string) (ed25519.PublicKey, bool)
+	// RelayedOf returns a domain's log, if the node follows it through its peers.
+	RelayedOf(domain string) (peers.RelayedLog, bool)
 }
 
 // Verifier verifies records. An error means that there is no verdict: a *protocol.UnreachableError,

@@ -86,7 +86,7 @@ func (m *Mirror) pullLocked(
 		return 0, store.ErrFrozen
 	}
 	remote := m.remote(from, origin, key)
-	if retired, ok := m.retired(origin.String()); ok {
+	if retired, ok := m.registry.Retired(origin.String()); ok {
 		end, err := retiredEnd(ctx, remote, held, retired.Checkpoint)
 		if err != nil {
 			return 0, err

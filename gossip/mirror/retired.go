@@ -2,7 +2,6 @@ package mirror
 
 import (
 	"context"
-	"crypto/ed25519"
 	"fmt"
 
 	"golang.org/x/mod/sumdb/note"
@@ -14,31 +13,15 @@ import (
 	"mirnode/verifier"
 )
 
-// retirements is a Registry that also knows which logs have ended. [*peers.Registry] implements it.
-type retirements interface {
-	Retired(origin string) (peers.RetiredLog, bool)
-	RetiredKey(domain, fingerprint string) (ed25519.PublicKey, bool)
-}
-
-var _ retirements = (*peers.Registry)(nil)
-
 // errOtherHistory reports a checkpoint of a retired log that contradicts the mirror. It proves no
 // fork, because the key may be in other hands by now: a thief could freeze the log, and so keep it
 // from every node that joins later.
 var errOtherHistory = fmt.Errorf("its retired key signed a history that differs from the one this node holds: %w",
 	ErrBehind)
 
-// retired returns where a log ends, if its node no longer writes it.
-func (m *Mirror) retired(origin string) (peers.RetiredLog, bool) {
-	if registry, ok := m.registry.(retirements); ok {
-		return registry.Retired(origin)
-	}
-	return peers.RetiredLog{}, false
-}
-
 // isRetired reports whether a log's node no longer writes it.
 func (m *Mirror) isRetired(origin string) bool {
-	_, retired := m.retired(origin)
+	_, retired := m.registry.Retired(origin)
 	return retired
 }
 
@@ -79,12 +62,11 @@ func underOtherKey(p peers.Peer, signed []byte, key note.Verifier) bool {
 // counts under the key of one of its retired logs, which its domain need not publish any more. A
 // thief of that key gains nothing, because no entry can be added to a retired log.
 func (m *Mirror) verifyStatement(ctx context.Context, s protocol.Statement) (verifier.Verdict, error) {
-	registry, ok := m.registry.(retirements)
-	if !ok || !signedAsNode(s) {
+	if !signedAsNode(s) {
 		return m.verifier.VerifyStatement(ctx, s)
 	}
 	domain, fingerprint := s.Signer()
-	key, retired := registry.RetiredKey(domain, fingerprint)
+	key, retired := m.registry.RetiredKey(domain, fingerprint)
 	if !retired {
 		return m.verifier.VerifyStatement(ctx, s)
 	}

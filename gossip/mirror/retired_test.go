@@ -1,7 +1,6 @@
 package mirror_test
 
 import (
-	"crypto/ed25519"
 	"testing"
 	"testing/synctest"
 
@@ -18,8 +17,6 @@ type retiring struct {
 func (r retiring) Retired(origin string) (peers.RetiredLog, bool) {
 	return r.log, origin == r.log.Checkpoint.Origin
 }
-
-func (retiring) RetiredKey(string, string) (ed25519.PublicKey, bool) { return nil, false }
 
 // TestARetiredLogCannotGrow: a thief of the key signs a longer log, and a peer passes it on.
 func TestARetiredLogCannotGrow(t *testing.T) {

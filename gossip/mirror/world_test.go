@@ -141,6 +141,26 @@ func (b *registry) Peer(domain string) (peers.Peer, bool) {
 	return peers.Peer{}, false
 }
 
+func (b *registry) NamedDomains() map[string]bool {
+	named := make(map[string]bool)
+	for _, p := range b.Admitted() {
+		if p.Configured {
+			named[p.Domain] = true
+		}
+	}
+	return named
+}
+
+// Blocked takes every removal for a block, so there are no past observers.
+func (b *registry) Blocked(domain string) bool { return !b.NamedDomains()[domain] }
+
+// No peer has closed, has retired a log, or is relayed.
+func (*registry) Closed(string) bool                                  { return false }
+func (*registry) AllClosed() bool                                     { return false }
+func (*registry) Retired(string) (peers.RetiredLog, bool)             { return peers.RetiredLog{}, false }
+func (*registry) RetiredKey(string, string) (ed25519.PublicKey, bool) { return nil, false }
+func (*registry) RelayedOf(string) (peers.RelayedLog, bool)           { return peers.RelayedLog{}, false }
+
 func (b *registry) OriginKey(origin string) (note.Verifier, bool) {
 	for _, p := range b.Admitted() {
 		if p.Origin.String() == origin {

@@ -10,6 +10,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/internal/serving/logs/coverage"
 	"mirnode/internal/serving/logs/logindex"
 	"mirnode/internal/serving/moderation/budget"
@@ -19,12 +20,14 @@ import (
 	"mirnode/iscc"
 )
 
-// Lookups appends the answers about files, by their hashes or by their content codes.
+// Lookups appends the answers about files, by their hashes or by their codes, and the list of what is new.
 type Lookups interface {
-	AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, cursor string) ([]byte, error)
-	AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte) ([]byte, error)
-	AppendSimilar(ctx context.Context, dst []byte, code iscc.Code) ([]byte, error)
-	AppendSimilarBatch(ctx context.Context, dst []byte, codes []iscc.Code) ([]byte, error)
+	AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, f client.Filter, cursor string) ([]byte, error)
+	AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte, f client.Filter) ([]byte, error)
+	AppendSimilar(ctx context.Context, dst []byte, code iscc.Code, f client.Filter, cursor string) ([]byte, error)
+	AppendSimilarBatch(ctx context.Context, dst []byte, codes []iscc.Code, f client.Filter) ([]byte, error)
+	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
+	AppendChanges(ctx context.Context, dst []byte, limit int, cursor string) ([]byte, error)
 }
 
 // Reader appends one assertion, a page of an issuer's assertions, or the answer to a write.
@@ -63,15 +66,12 @@ type API struct {
 	Metrics *metrics.Counters
 
 	// These are nil for a node that keeps no assertions.
-	Lookups  Lookups
-	Reader   Reader
-	Homes    Homes
-	Writer   Writer
-	Editor   Editor
-	Filtered FilteredLookups
-	Alike    AlikeLookups
-	Changes  ChangeLister
-	Checker  *imports.Checker
+	Lookups Lookups
+	Reader  Reader
+	Homes   Homes
+	Writer  Writer
+	Editor  Editor
+	Checker *imports.Checker
 
 	Index   *logindex.Service // nil for a node without a log, which proves nothing
 	Storage *budget.Ledger    // counts the bytes of batches; nil for no limit

@@ -12,14 +12,9 @@ import (
 // changesRead is how many reads a page of changes counts as, since it may pass over many records.
 const changesRead = 100
 
-// ChangeLister appends a page of the list of what is new.
-type ChangeLister interface {
-	AppendChanges(ctx context.Context, dst []byte, limit int, cursor string) ([]byte, error)
-}
-
 // listChanges is GET /assertions/changes.
 func (a *API) listChanges(c *gin.Context) error {
-	if a.Changes == nil {
+	if a.Lookups == nil {
 		return refusal.ErrNoAssertions
 	}
 	values, err := wire.Parameters(c, "limit", "cursor")
@@ -36,7 +31,7 @@ func (a *API) listChanges(c *gin.Context) error {
 	covered := a.Coverage.Now()
 	return a.Wire.WritePage(c, wire.JSONType, int64(limit)*listReserve,
 		func(ctx context.Context, b []byte) ([]byte, error) {
-			b, err := a.Changes.AppendChanges(ctx, b, limit, values.Get("cursor"))
+			b, err := a.Lookups.AppendChanges(ctx, b, limit, values.Get("cursor"))
 			if err != nil {
 				return b, err
 			}

@@ -33,9 +33,6 @@ func (a *API) checkFiles(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	if a.Checker == nil {
-		return errNoFilters
-	}
 	document, err := a.Wire.ReadBody(c)
 	if err != nil {
 		return err

@@ -21,6 +21,8 @@ import (
 // Issuers returns what the node knows of any issuer, or store.ErrNotFound.
 type Issuers interface {
 	Issuer(ctx context.Context, id string) (*issuers.State, error)
+	// CheckKeys looks up which of an issuer's keys its domain publishes.
+	CheckKeys(ctx context.Context, id string) error
 }
 
 // Proofs returns the receipt of a record, from the local log or a mirror.
@@ -39,11 +41,6 @@ type SigningKeys interface {
 type Domains interface {
 	StartDomain(ctx context.Context, id, domain string) (hosted.DomainTask, error)
 	CheckDomain(ctx context.Context, id string) (hosted.DomainCheck, error)
-}
-
-// Anchors looks up which of an issuer's keys its domain publishes.
-type Anchors interface {
-	CheckKeys(ctx context.Context, id string) error
 }
 
 // APIKeys manages an issuer's API keys.
@@ -68,7 +65,6 @@ type API struct {
 	Limit *limit.Set
 
 	Issuers  Issuers // nil for a node that keeps no assertions
-	Anchors  Anchors // nil: published keys are only noticed in the background
 	Proofs   Proofs
 	Withheld *withholding.List // nil: nothing is withheld
 

@@ -150,8 +150,8 @@ func (a *API) checkDomain(c *gin.Context, id string) (any, error) {
 	}
 	defer a.Limit.Lookups.Release()
 	check, err := a.Domains.CheckDomain(ctx, id)
-	if err == nil && check.Verified && a.Anchors != nil {
-		err = a.Anchors.CheckKeys(ctx, id)
+	if err == nil && check.Verified {
+		err = a.Issuers.CheckKeys(ctx, id)
 	}
 	return check, err
 }

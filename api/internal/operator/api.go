@@ -54,10 +54,6 @@ type Federation interface {
 	Retry(domain string) error
 	Block(ctx context.Context, domain string) error
 	Unblock(ctx context.Context, domain string) error
-}
-
-// MissingLogs lists the logs that the node knows of and does not hold.
-type MissingLogs interface {
 	MissingLogs() []gossip.MissingLog
 }
 
@@ -116,8 +112,7 @@ type API struct {
 
 	Store      Store
 	Keys       Keys
-	Federation Federation  // nil for a node without peers
-	Missing    MissingLogs // nil: no logs are known to be missing
+	Federation Federation // nil for a node without peers
 	Peers      Peers
 	Status     Status
 	Rows       Rows

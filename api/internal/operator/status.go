@@ -78,8 +78,8 @@ func asClientsSee(list []peers.Status) (converted []client.Peer) {
 
 // missingLogs returns the logs that the node knows of and does not hold.
 func (a *API) missingLogs() (list []client.MissingLog) {
-	if a.Missing != nil {
-		for _, m := range a.Missing.MissingLogs() {
+	if a.Federation != nil {
+		for _, m := range a.Federation.MissingLogs() {
 			list = append(list, client.MissingLog(m))
 		}
 	}

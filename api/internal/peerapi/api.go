@@ -48,6 +48,8 @@ type Federation interface {
 	AddCheckpoint(ctx context.Context, body []byte) (answer []byte, status int, err error)
 	Descriptor() *protocol.Descriptor
 	Descriptors() [][]byte
+	// LogList returns a signed list of the logs that the node holds, or nil if it keeps none.
+	LogList(ctx context.Context) ([]byte, error)
 }
 
 // API has the handlers for other nodes. It is safe for concurrent use.
@@ -60,7 +62,6 @@ type API struct {
 	Contents   Contents
 	Records    Records
 	Federation Federation        // nil for a node without peers
-	Lister     LogLister         // nil: the node has no log list
 	Withheld   *withholding.List // nil: nothing is withheld
 	Index      *logindex.Service // nil for a node without a log
 

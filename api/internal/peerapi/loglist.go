@@ -1,7 +1,6 @@
 package peerapi
 
 import (
-	"context"
 	"net/http"
 
 	"github.com/gin-gonic/gin"
@@ -9,17 +8,12 @@ import (
 	"mirnode/api/internal/wire"
 )
 
-// LogLister signs a list of the logs that the node holds. The list is nil if the node keeps none.
-type LogLister interface {
-	LogList(ctx context.Context) ([]byte, error)
-}
-
 // logList is GET /log/list.
 func (a *API) logList(c *gin.Context) error {
 	_, err := wire.Parameters(c)
 	var list []byte
-	if a.Lister != nil && err == nil {
-		list, err = a.Lister.LogList(c.Request.Context())
+	if a.Federation != nil && err == nil {
+		list, err = a.Federation.LogList(c.Request.Context())
 	}
 	switch {
 	case err != nil:

@@ -40,8 +40,7 @@ type Store interface {
 
 // Assertions finds what is asserted about files.
 type Assertions interface {
-	Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error)
-	LookupFiltered(ctx context.Context, artifact [32]byte, f client.Filter, cursor string) (*client.Lookup, error)
+	Lookup(ctx context.Context, artifact [32]byte, f client.Filter, cursor string) (*client.Lookup, error)
 	LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error)
 	Similar(ctx context.Context, code iscc.Code) (*client.Similar, error)
 	Alike(ctx context.Context, q *iscc.Query) (*client.Similar, error)
@@ -77,7 +76,7 @@ type API struct {
 	Store      Store
 	Claims     Claims
 	Assertions Assertions // nil for a node that keeps no assertions
-	Prefixes   Prefixes   // nil: shortened hashes are not found
+	Prefixes   Prefixes
 	Codes      Codes
 	Prover     *savedproof.Prover
 	LocalLog   LocalLog

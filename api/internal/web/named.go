@@ -45,7 +45,7 @@ func (a *API) speakersStatements(ctx context.Context, s *shared, artifact [32]by
 	var found []client.Assertion
 	domains := []string{s.asked}
 	if s.issuer != "" {
-		own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Issuer: s.issuer}, "")
+		own, err := a.Assertions.Lookup(ctx, artifact, client.Filter{Issuer: s.issuer}, "")
 		if err != nil {
 			return nil, err
 		}
@@ -58,7 +58,7 @@ func (a *API) speakersStatements(ctx context.Context, s *shared, artifact [32]by
 		if domain == "" {
 			continue
 		}
-		own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Domain: domain}, "")
+		own, err := a.Assertions.Lookup(ctx, artifact, client.Filter{Domain: domain}, "")
 		if err != nil {
 			return nil, err
 		}
@@ -71,7 +71,7 @@ func (a *API) speakersStatements(ctx context.Context, s *shared, artifact [32]by
 // those of its speaker, so that no crowd can hide them from their own page.
 func (a *API) firstPage(ctx context.Context, s *shared) (client.Lookup, error) {
 	artifact, _ := wire.ParseHash(s.ID)
-	page, err := a.Assertions.Lookup(ctx, artifact, "")
+	page, err := a.Assertions.Lookup(ctx, artifact, client.Filter{}, "")
 	if err != nil {
 		return client.Lookup{}, err
 	}
@@ -132,7 +132,7 @@ func (a *API) linkedMatch(ctx context.Context, id string) (client.Match, error) 
 		return client.Match{}, err
 	}
 	artifact, _ := wire.ParseHash(named.ArtifactHash)
-	own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Issuer: named.Issuer.ID}, "")
+	own, err := a.Assertions.Lookup(ctx, artifact, client.Filter{Issuer: named.Issuer.ID}, "")
 	if err != nil {
 		return client.Match{}, err
 	}

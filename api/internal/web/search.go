@@ -128,10 +128,6 @@ func (a *API) searchHash(c *gin.Context, answer *searchResult) (next string, err
 // searchPrefix finds the files whose hashes begin with the digits. Issuers need no file to sign a hash,
 // so anybody can make one up that begins alike. The reader is therefore sent on only if there is no other.
 func (a *API) searchPrefix(c *gin.Context, answer *searchResult) (next string, err error) {
-	if a.Prefixes == nil {
-		answer.Kind = pages.SearchShort
-		return "", nil
-	}
 	if err := a.Wire.Charge(c, a.Limit.Read, maxCandidates-1); err != nil {
 		return "", err
 	}
@@ -155,7 +151,7 @@ func (a *API) readFiles(c *gin.Context, artifacts [][32]byte) (files []*client.L
 	}
 	covered := a.Coverage.Now()
 	for _, artifact := range artifacts {
-		lookup, err := a.Assertions.Lookup(c.Request.Context(), artifact, "")
+		lookup, err := a.Assertions.Lookup(c.Request.Context(), artifact, client.Filter{}, "")
 		if err != nil {
 			return nil, err
 		}

@@ -140,7 +140,7 @@ func (a *API) findShared(c *gin.Context, in language.Choice) (*shared, error) {
 	s.read(linked)
 	if cursor := c.Query("cursor"); cursor != "" {
 		artifact, _ := wire.ParseHash(s.ID)
-		later, err := a.Assertions.Lookup(ctx, artifact, cursor)
+		later, err := a.Assertions.Lookup(ctx, artifact, client.Filter{}, cursor)
 		if err != nil {
 			return nil, err
 		}

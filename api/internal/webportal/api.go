@@ -48,7 +48,7 @@ type Issuers interface {
 
 // Assertions reads an issuer's assertions.
 type Assertions interface {
-	Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error)
+	Lookup(ctx context.Context, artifact [32]byte, f client.Filter, cursor string) (*client.Lookup, error)
 	Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error)
 	List(ctx context.Context, issuerID string, limit int, cursor string,
 		caller *hosted.Caller) (*client.AssertionPage, error)

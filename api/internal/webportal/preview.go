@@ -45,7 +45,7 @@ func (a *API) previewPage(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	lookup, err := a.Assertions.Lookup(ctx, artifact, "")
+	lookup, err := a.Assertions.Lookup(ctx, artifact, client.Filter{}, "")
 	if err != nil {
 		return err
 	}

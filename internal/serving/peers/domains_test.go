@@ -95,6 +95,11 @@ func (w *world) NodeURLs(_ context.Context, domain string) ([]string, error) {
 	return append(append([]string(nil), w.srv[domain]...), "https://"+domain+"/.well-known/mir-node.json"), nil
 }
 
+// HomeNodes says that every domain has an SRV record.
+func (*world) HomeNodes(_ context.Context, domain string) ([]string, error) {
+	return []string{domain}, nil
+}
+
 // Document implements peers.Finder.
 func (w *world) Document(_ context.Context, url string) ([]byte, int, error) {
 	w.mu.Lock()

@@ -107,6 +107,8 @@ type Finder interface {
 	NodeURLs(ctx context.Context, domain string) ([]string, error)
 	// Document fetches a small document. body is set only with status 200.
 	Document(ctx context.Context, url string) (body []byte, status int, err error)
+	// HomeNodes returns the hosts that a domain's SRV records name.
+	HomeNodes(ctx context.Context, domain string) ([]string, error)
 }
 
 // StatementVerifier verifies that a statement is signed with its domain's key. [*verifier.Verifier]

@@ -260,13 +260,10 @@ func (r *Registry) lacksService(ctx context.Context, s *source) bool {
 	e := r.entries[s.domain]
 	isUnknown := s.url == "" && (e == nil || (e.descriptor == nil && e.refusal == ""))
 	r.mu.Unlock()
-	finder, canTell := r.o.Finder.(interface {
-		HomeNodes(ctx context.Context, domain string) ([]string, error)
-	})
-	if !isUnknown || !canTell {
+	if !isUnknown {
 		return false
 	}
-	hosts, err := finder.HomeNodes(ctx, s.domain)
+	hosts, err := r.o.Finder.HomeNodes(ctx, s.domain)
 	return err == nil && len(hosts) == 0
 }
 

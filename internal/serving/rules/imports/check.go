@@ -23,7 +23,7 @@ import (
 
 // Lookups appends the answer about a file, as package assertions does.
 type Lookups interface {
-	AppendLookupFiltered(ctx context.Context, dst []byte, artifact [32]byte, f client.Filter,
+	AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, f client.Filter,
 		cursor string) ([]byte, error)
 	AppendAlikeForClaim(ctx context.Context, dst []byte, q *iscc.Query, claimant string, f client.Filter,
 		cursor string) ([]byte, error)
@@ -67,7 +67,7 @@ func (c *Checker) Check(
 	}
 	s.Hash = hex.EncodeToString(file.Hash[:])
 	err := s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
-		return c.Lookups.AppendLookupFiltered(ctx, nil, file.Hash, f, cursor)
+		return c.Lookups.AppendLookup(ctx, nil, file.Hash, f, cursor)
 	})
 	switch {
 	case err != nil:

@@ -18,7 +18,7 @@ type oneStatement struct {
 	assertion client.Assertion
 }
 
-func (o *oneStatement) AppendLookupFiltered(context.Context, []byte, [32]byte, client.Filter, string) ([]byte, error) {
+func (o *oneStatement) AppendLookup(context.Context, []byte, [32]byte, client.Filter, string) ([]byte, error) {
 	return json.Marshal(map[string]any{"assertions": []client.Assertion{o.assertion}})
 }
 

@@ -45,7 +45,7 @@ type Options struct {
 	Declarations *declaration.Service
 	Issuers      *issuers.Directory
 	Hosted       *hosted.Issuers
-	Keys         issuers.Keys
+	Keys         verifier.KeySource
 	Home         string // this node's domain
 	// Quorum reports whether the nodes with these domains are a quorum of this node's named peers.
 	Quorum  func(nodes []string) bool

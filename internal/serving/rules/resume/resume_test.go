@@ -156,3 +156,7 @@ func TestWhatTheObserverDropsIsDoneLater(t *testing.T) {
 		n.wantDone(domains)
 	})
 }
+
+func (*node) Defer(context.Context, *protocol.ObservationDraft, bool) (bool, error) {
+	return false, nil
+}

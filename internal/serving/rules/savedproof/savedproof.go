@@ -54,6 +54,8 @@ type Keys interface {
 type Peers interface {
 	// Descriptors returns the descriptors of all known nodes.
 	Descriptors() [][]byte
+	// LogKeys returns the keys of a domain's logs that the node holds.
+	LogKeys(ctx context.Context, domain string) []ed25519.PublicKey
 }
 
 // Prover gathers proofs. It is safe for concurrent use.
@@ -61,9 +63,8 @@ type Prover struct {
 	Logs       Logs
 	Assertions Assertions // only ProveAssertions needs it
 	Keys       Keys
-	Peers      Peers    // nil: the node has none
-	HeldLogs   HeldLogs // nil: a proof has only the keys that are published now
-	LogKey     string   // the verifier key of the local log; "" for none
+	Peers      Peers  // nil: the node has none
+	LogKey     string // the verifier key of the local log; "" for none
 	Network    protocol.Network
 	Index      *logindex.Service // nil: no proof says that an assertion was not revoked
 }
@@ -270,15 +271,10 @@ func (g *gathering) verify(ctx context.Context, with func(proof.DomainKeys) erro
 	})
 }
 
-// HeldLogs knows the keys of the logs that the node holds.
-type HeldLogs interface {
-	LogKeys(ctx context.Context, domain string) []ed25519.PublicKey
-}
-
 // heldKeys returns the keys of a domain's logs, which the domain may no longer publish.
 func (g *gathering) heldKeys(ctx context.Context, domain string) (keys []protocol.DomainKey) {
-	if g.HeldLogs != nil {
-		for _, key := range g.HeldLogs.LogKeys(ctx, domain) {
+	if g.Peers != nil {
+		for _, key := range g.Peers.LogKeys(ctx, domain) {
 			keys = append(keys, protocol.DomainKey{Public: key, Fingerprint: protocol.Fingerprint(key)})
 		}
 	}

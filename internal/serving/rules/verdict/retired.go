@@ -2,25 +2,19 @@ package verdict
 
 import (
 	"context"
-	"crypto/ed25519"
 
 	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
 
-// HeldLogs compares a checkpoint with the logs that the node holds.
-type HeldLogs interface {
-	HoldsCheckpoint(ctx context.Context, signed []byte) (ed25519.PublicKey, bool)
-}
-
 // heldReceipt accepts a receipt whose key is no longer published, if the node holds the history that
 // the receipt's checkpoint commits to.
 func (j *Judge) heldReceipt(ctx context.Context, r *translog.Receipt, origin protocol.Origin) (client.Verdict, bool) {
-	if j.HeldLogs == nil {
+	if j.Peers == nil {
 		return client.Verdict{}, false
 	}
-	key, ok := j.HeldLogs.HoldsCheckpoint(ctx, r.Checkpoint)
+	key, ok := j.Peers.HoldsCheckpoint(ctx, r.Checkpoint)
 	if !ok {
 		return client.Verdict{}, false
 	}

@@ -11,6 +11,7 @@ package verdict
 
 import (
 	"context"
+	"crypto/ed25519"
 	"encoding/hex"
 	"log/slog"
 	"net/netip"
@@ -49,6 +50,8 @@ type Log interface {
 type Peers interface {
 	// Descriptors returns the descriptors of all known nodes.
 	Descriptors() [][]byte
+	// HoldsCheckpoint compares a checkpoint with the logs that the node holds, and returns its key.
+	HoldsCheckpoint(ctx context.Context, signed []byte) (ed25519.PublicKey, bool)
 }
 
 // Judge gives verdicts. It is safe for concurrent use.
@@ -64,8 +67,6 @@ type Judge struct {
 	LogKey string
 	Log    Log
 	Peers  Peers // nil: the node has none
-	// HeldLogs vouches for receipts whose key is no longer published. Nil: they are not accepted.
-	HeldLogs HeldLogs
 	// Revoked reports whether a domain's key is revoked.
 	Revoked func(domain, fingerprint string) bool
 	// KeyHistory says what has become of the keys of claims. Nil: verdicts do not say it.

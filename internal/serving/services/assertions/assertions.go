@@ -43,6 +43,10 @@ import (
 // goroutines.
 type Issuers interface {
 	Issuer(ctx context.Context, id string) (*issuers.State, error)
+	// CheckFirst puts an issuer's domain at the front of those that wait for their check.
+	CheckFirst(id string)
+	// Changes counts the changes to what is known of issuers.
+	Changes() uint64
 }
 
 // HostedIssuers has the issuers whose home is this node. A *hosted.Issuers is one. It is called

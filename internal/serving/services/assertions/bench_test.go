@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"mirnode/client"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -74,7 +75,8 @@ func BenchmarkLookup(b *testing.B) {
 	var answer []byte
 	var err error
 	for b.Loop() {
-		if answer, err = h.service.AppendLookup(b.Context(), answer[:0], files[n%benchFiles], ""); err != nil {
+		if answer, err = h.service.AppendLookup(b.Context(), answer[:0], files[n%benchFiles], client.Filter{},
+			""); err != nil {
 			b.Fatal(err)
 		}
 		n++
@@ -88,7 +90,8 @@ func BenchmarkBatch(b *testing.B) {
 	var err error
 	for b.Loop() {
 		at := n * assertions.MaxBatch % benchFiles
-		if answer, err = h.service.AppendBatch(b.Context(), answer[:0], files[at:at+assertions.MaxBatch]); err != nil {
+		if answer, err = h.service.AppendBatch(b.Context(), answer[:0], files[at:at+assertions.MaxBatch],
+			client.Filter{}); err != nil {
 			b.Fatal(err)
 		}
 		n++

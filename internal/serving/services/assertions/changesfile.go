@@ -100,9 +100,8 @@ func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file l
 
 // hurry has the domain of a warning's issuer checked first, if the warning is waiting for that check.
 func (s *Service) hurry(a *client.Assertion) {
-	directory, checks := s.issuers.(interface{ CheckFirst(id string) })
-	if checks && a.Issuer.DomainUnchecked && slices.Contains(warningTypes, a.Type) {
-		directory.CheckFirst(a.Issuer.ID)
+	if a.Issuer.DomainUnchecked && slices.Contains(warningTypes, a.Type) {
+		s.issuers.CheckFirst(a.Issuer.ID)
 	}
 }
 

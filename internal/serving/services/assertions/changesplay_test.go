@@ -137,7 +137,7 @@ func (f *platform) check(p *play) {
 
 // warningsOf looks a file up, and returns a domain's warnings that a program may act on, and their files.
 func (p *play) warningsOf(domain string, file [32]byte, similar *client.Similar) (ids, files []string) {
-	exact, err := p.live.service.Lookup(p.t.Context(), file, "")
+	exact, err := p.live.service.Lookup(p.t.Context(), file, client.Filter{}, "")
 	must(p.t, err)
 	for _, said := range position.Weigh(position.Evidence{Lookup: exact, Similar: similar, Asked: domain}).Shown {
 		if said.Domain == domain && said.OwnWord && !said.Assertion.Revoked && !said.Claims() {

@@ -30,13 +30,7 @@ var kindsAboutFiles = []protocol.Kind{
 type listSource struct{ *Service }
 
 // Causes implements [changelist.Answers]. It adds up the news about issuers' domains and keys.
-func (s listSource) Causes() uint64 {
-	causes := s.news.Load()
-	if directory, counts := s.issuers.(interface{ Changes() uint64 }); counts {
-		causes += directory.Changes()
-	}
-	return causes
-}
+func (s listSource) Causes() uint64 { return s.news.Load() + s.issuers.Changes() }
 
 // countNews counts a record that may change answers without naming their files. Nodes confirm what they see
 // every day, which is no news.

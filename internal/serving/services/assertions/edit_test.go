@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
@@ -210,8 +211,12 @@ func TestNotesStayPrivate(t *testing.T) {
 	others := two.caller()
 	var shown []byte
 	for _, answer := range []func(b []byte) ([]byte, error){
-		func(b []byte) ([]byte, error) { return h.service.AppendLookup(ctx, b, artifact(0), "") },
-		func(b []byte) ([]byte, error) { return h.service.AppendBatch(ctx, b, [][32]byte{artifact(0)}) },
+		func(b []byte) ([]byte, error) {
+			return h.service.AppendLookup(ctx, b, artifact(0), client.Filter{}, "")
+		},
+		func(b []byte) ([]byte, error) {
+			return h.service.AppendBatch(ctx, b, [][32]byte{artifact(0)}, client.Filter{})
+		},
 		func(b []byte) ([]byte, error) { return h.service.AppendGet(ctx, b, made.State.IDHash, nil) },
 		func(b []byte) ([]byte, error) { return h.service.AppendGet(ctx, b, made.State.IDHash, &others) },
 		func(b []byte) ([]byte, error) { return h.service.AppendList(ctx, b, one.id, 10, "", nil) },

@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
@@ -59,9 +60,16 @@ type emptyDNS struct{}
 
 func (emptyDNS) TXT(context.Context, string) ([]string, error) { return nil, nil }
 
+func (d emptyDNS) TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error) {
+	values, err := d.TXT(ctx, name)
+	return values, 0, err
+}
+
 func (emptyDNS) FindKey(context.Context, string, string) (protocol.FoundKey, error) {
 	return protocol.FoundKey{}, &protocol.Error{Code: protocol.KeyNotFound, Message: "none"}
 }
+
+func (emptyDNS) Refresh(context.Context, string) {}
 
 // permissions allows everything, except for the issuers that it has an error for.
 type permissions map[string]error
@@ -327,7 +335,7 @@ type shown struct {
 
 func (h *testHome) lookup(artifact [32]byte) answer {
 	h.t.Helper()
-	b, err := h.service.AppendLookup(context.Background(), nil, artifact, "")
+	b, err := h.service.AppendLookup(context.Background(), nil, artifact, client.Filter{}, "")
 	must(h.t, err)
 	h.compareValues(artifact)
 	a := decode[answer](h.t, b)

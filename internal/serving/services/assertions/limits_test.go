@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/protocol"
@@ -80,7 +81,7 @@ func TestOneIssuerDoesNotHideAnother(t *testing.T) {
 		if a.Cursor == "" {
 			break
 		}
-		b, err := h.service.AppendLookup(context.Background(), nil, artifact(0), a.Cursor)
+		b, err := h.service.AppendLookup(context.Background(), nil, artifact(0), client.Filter{}, a.Cursor)
 		must(t, err)
 		if a = decode[answer](t, b); !a.Conflicts || a.Truncated != (a.Cursor != "") || len(a.Assertions) == 0 {
 			t.Fatalf("page %d: %+v", pages, a)
@@ -90,7 +91,7 @@ func TestOneIssuerDoesNotHideAnother(t *testing.T) {
 		t.Errorf("%d are shown on %d pages after the first", len(seen), pages)
 	}
 	for _, cursor := range []string{"x", h.lookup(artifact(0)).Cursor} {
-		_, err := h.service.AppendLookup(context.Background(), nil, artifact(1), cursor)
+		_, err := h.service.AppendLookup(context.Background(), nil, artifact(1), client.Filter{}, cursor)
 		wantRefusal(t, err, refusal.Invalid, "cursor")
 	}
 }
@@ -118,7 +119,7 @@ func TestManyIssuersDoNotHideAConflict(t *testing.T) {
 func mustID(t *testing.T, h *testHome, by *issuer, artifact [32]byte) [32]byte {
 	t.Helper()
 	for cursor := ""; ; {
-		b, err := h.service.AppendLookup(context.Background(), nil, artifact, cursor)
+		b, err := h.service.AppendLookup(context.Background(), nil, artifact, client.Filter{}, cursor)
 		must(t, err)
 		a := decode[answer](t, b)
 		for _, shown := range a.Assertions {

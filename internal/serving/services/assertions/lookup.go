@@ -41,13 +41,10 @@ var lookupQuery = store.ArtifactQuery{Limit: MaxShown, PerHome: MaxShownOfHome, 
 // of them has the active ones first, and the newest first. Otherwise they are ranked, and the cursor
 // leads to everything that was left out. An invalid cursor is a refusal; other errors are those of
 // the store and the context. After an error, what was appended is not valid.
-func (s *Service) AppendLookup(ctx context.Context, dst []byte, artifact [32]byte, cursor string) ([]byte, error) {
-	return s.AppendLookupFiltered(ctx, dst, artifact, client.Filter{}, cursor)
-}
-
-// AppendLookupFiltered is [Service.AppendLookup] for the assertions that a filter selects. Conflicts
-// and guidance are still about all assertions. An invalid filter is a refusal.
-func (s *Service) AppendLookupFiltered(
+//
+// A filter selects among the assertions, but conflicts and guidance are still about all of them. An
+// invalid filter is a refusal.
+func (s *Service) AppendLookup(
 	ctx context.Context, dst []byte, artifact [32]byte, f client.Filter, cursor string,
 ) ([]byte, error) {
 	p := s.openPage()
@@ -147,12 +144,7 @@ func (s *Service) findRanked(ctx context.Context, p *page, i, room int, f client
 // AppendBatch answers AppendLookup for up to MaxBatch artifacts with one read of the store. The
 // answer has an object of results by hash, each artifact once, and the number of hashes that were
 // requested. Zero or more than MaxBatch hashes are a refusal.
-func (s *Service) AppendBatch(ctx context.Context, dst []byte, artifacts [][32]byte) ([]byte, error) {
-	return s.AppendBatchFiltered(ctx, dst, artifacts, client.Filter{})
-}
-
-// AppendBatchFiltered is [Service.AppendBatch] with the filter of [Service.AppendLookupFiltered].
-func (s *Service) AppendBatchFiltered(
+func (s *Service) AppendBatch(
 	ctx context.Context, dst []byte, artifacts [][32]byte, f client.Filter,
 ) ([]byte, error) {
 	p := s.openPage()

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/hosted"
@@ -60,13 +61,14 @@ func TestAnswer(t *testing.T) {
 		`","anchor":"home","revocationAnchor":"home","revokedAt":"2026-11-22T12:00:02.000Z","revocation":"REVOKED"}` +
 		`],"conflicts":false,"guidance":"` + guidancePlain +
 		`","positions":[{"assertion":"` + protocol.AssertionID(full.State.IDHash) + `","type":"INTENT","leading":true}]}`
-	got, err := h.service.AppendLookup(context.Background(), []byte("before"), artifact(0), "")
+	got, err := h.service.AppendLookup(context.Background(), []byte("before"), artifact(0), client.Filter{}, "")
 	must(t, err)
 	if string(got) != "before"+want {
 		t.Errorf("the answer is\n%s\ninstead of\n%s", got, want)
 	}
 
-	batch, err := h.service.AppendBatch(context.Background(), nil, [][32]byte{artifact(0), artifact(1), artifact(0)})
+	batch, err := h.service.AppendBatch(context.Background(), nil, [][32]byte{artifact(0), artifact(1), artifact(0)},
+		client.Filter{})
 	must(t, err)
 	one2 := strings.Replace(want, `,"guidance":`, `,"hasConflicts":false,"guidance":`, 1)
 	none := hex.EncodeToString(in0(artifact(1)))
@@ -200,7 +202,8 @@ func TestCrowdedArtifact(t *testing.T) {
 	if h.lookup(artifact(0)).Conflicts {
 		t.Error("a revoked one that is not shown makes a conflict")
 	}
-	batch, err := h.service.AppendBatch(context.Background(), nil, [][32]byte{artifact(0), artifact(1)})
+	batch, err := h.service.AppendBatch(context.Background(), nil, [][32]byte{artifact(0), artifact(1)},
+		client.Filter{})
 	must(t, err)
 	results := decode[struct {
 		Results map[string]answer `json:"results"`
@@ -236,7 +239,7 @@ func TestLargeAnswersEnd(t *testing.T) {
 	for n := range hashes {
 		hashes[n] = artifact(n)
 	}
-	batch, err := h.service.AppendBatch(context.Background(), nil, hashes)
+	batch, err := h.service.AppendBatch(context.Background(), nil, hashes, client.Filter{})
 	must(t, err)
 	if !json.Valid(batch) || len(batch) > 9<<20 {
 		t.Errorf("the batch has %d bytes", len(batch))
@@ -244,9 +247,9 @@ func TestLargeAnswersEnd(t *testing.T) {
 	if a := h.lookup(artifact(0)); len(a.Assertions) != 8 || a.Truncated {
 		t.Errorf("alone: %d shown", len(a.Assertions))
 	}
-	_, err = h.service.AppendBatch(context.Background(), nil, append(hashes, artifact(0)))
+	_, err = h.service.AppendBatch(context.Background(), nil, append(hashes, artifact(0)), client.Filter{})
 	wantRefusal(t, err, refusal.Invalid, "101", "100")
-	_, err = h.service.AppendBatch(context.Background(), nil, nil)
+	_, err = h.service.AppendBatch(context.Background(), nil, nil, client.Filter{})
 	wantRefusal(t, err, refusal.Invalid, "0 hashes")
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 	"mirnode/internal/testkit/testtier"
@@ -130,7 +131,7 @@ func (p *play) misuse(as party) {
 
 // sentences returns what a node's first answer says about a file that looks like another.
 func (n *mirror) sentences(file, looksLike [32]byte) (r *words.Reading, all []string) {
-	l, err := n.service.Lookup(n.t.Context(), file, "")
+	l, err := n.service.Lookup(n.t.Context(), file, client.Filter{}, "")
 	must(n.t, err)
 	own, view := looksOf(looksLike), looksOf(looksLike)
 	view.Body[3] ^= 0xff // a match is strong only if a second view agrees
@@ -162,7 +163,7 @@ func (p *play) checkPages() {
 		p.fail("the page of an unrelated picture says %q", got)
 	}
 
-	l, err := p.live.service.Lookup(p.t.Context(), picture, "")
+	l, err := p.live.service.Lookup(p.t.Context(), picture, client.Filter{}, "")
 	must(p.t, err)
 	badge := words.ReadBadge(l, "mirror.test", herald)
 	text, err := json.Marshal(badge)

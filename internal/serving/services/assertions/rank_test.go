@@ -83,14 +83,14 @@ func looksOf(file [32]byte) iscc.Code {
 
 func (h *testHome) filtered(file [32]byte, f client.Filter, cursor string) *client.Lookup {
 	h.t.Helper()
-	b, err := h.service.AppendLookupFiltered(h.t.Context(), nil, file, f, cursor)
+	b, err := h.service.AppendLookup(h.t.Context(), nil, file, f, cursor)
 	must(h.t, err)
 	return decode[*client.Lookup](h.t, b)
 }
 
 func (h *testHome) similar(code iscc.Code, f client.Filter, cursor string) *client.Similar {
 	h.t.Helper()
-	b, err := h.service.AppendSimilarFiltered(h.t.Context(), nil, code, f, cursor)
+	b, err := h.service.AppendSimilar(h.t.Context(), nil, code, f, cursor)
 	must(h.t, err)
 	return decode[*client.Similar](h.t, b)
 }
@@ -145,7 +145,7 @@ func TestAnEarlierDenialStaysInTheFirstAnswer(t *testing.T) {
 		batch[0] = file
 		many, err := h.service.LookupBatch(t.Context(), batch)
 		must(t, err)
-		one, err := h.service.Lookup(t.Context(), file, "")
+		one, err := h.service.Lookup(t.Context(), file, client.Filter{}, "")
 		must(t, err)
 		for _, a := range []*client.Lookup{one, many[one.ArtifactHash]} {
 			if !slices.Contains(idsOf(a.Assertions), denial) || len(a.Assertions)+a.More != total {
@@ -272,7 +272,7 @@ func TestFiltersAreExact(t *testing.T) {
 		{Domain: "herald.test", Issuer: nobody.id}: nil,
 		{Domain: "heraid.test"}:                    nil,
 	} {
-		b, err := h.service.AppendBatchFiltered(t.Context(), nil, [][32]byte{artifact(1), file}, f)
+		b, err := h.service.AppendBatch(t.Context(), nil, [][32]byte{artifact(1), file}, f)
 		must(t, err)
 		one := h.filtered(file, f, "")
 		for _, a := range []*client.Lookup{one, decode[struct{ Results map[string]*client.Lookup }](t, b).Results[one.ArtifactHash]} {
@@ -293,7 +293,7 @@ func TestFiltersAreExact(t *testing.T) {
 	for word, f := range map[string]client.Filter{
 		"domain": {Domain: "https://herald.test"}, "issuer": {Issuer: "herald"}, "cursor": {Domain: "herald.test"},
 	} {
-		_, err := h.service.AppendLookupFiltered(t.Context(), nil, file, f, cursor)
+		_, err := h.service.AppendLookup(t.Context(), nil, file, f, cursor)
 		wantRefusal(t, err, refusal.Invalid, word)
 	}
 }

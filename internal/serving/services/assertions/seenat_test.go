@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -69,7 +70,7 @@ func (h *testHome) mirrored(stated time.Time) string {
 	must(h.t, h.store.AppendEntries(ctx, other.String(), 0, entries, grown.Root(), &checkpoint))
 	must(h.t, h.store.Process(ctx, other.String(), 0, []store.Outcome{{Index: 0, State: store.Held, Record: record},
 		{Index: 1, State: store.Held, Record: a}}))
-	answer, err := h.service.AppendLookup(ctx, nil, artifact(0), "")
+	answer, err := h.service.AppendLookup(ctx, nil, artifact(0), client.Filter{}, "")
 	must(h.t, err)
 	return string(answer)
 }

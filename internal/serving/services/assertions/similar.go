@@ -61,20 +61,15 @@ type search struct {
 // AppendSimilar appends the files that look like one with this code. An answer that has all of them
 // has those of verified issuers first, each issuer's nearest before its others. Otherwise they are
 // ranked like assertions. A match has only the active assertions of who signed its code; else anybody
-// could tie a fake to what others say of a genuine file. Errors are those of AppendLookup.
-func (s *Service) AppendSimilar(ctx context.Context, dst []byte, code iscc.Code) ([]byte, error) {
-	return s.AppendSimilarFiltered(ctx, dst, code, client.Filter{}, "")
-}
-
-// AppendSimilarFiltered is [Service.AppendSimilar] with the filter and the cursor of
-// [Service.AppendLookupFiltered].
-func (s *Service) AppendSimilarFiltered(
+// could tie a fake to what others say of a genuine file. The filter, the cursor and the
+// errors are those of AppendLookup.
+func (s *Service) AppendSimilar(
 	ctx context.Context, dst []byte, code iscc.Code, f client.Filter, cursor string,
 ) ([]byte, error) {
 	return s.AppendAlike(ctx, dst, &iscc.Query{Whole: code}, f, cursor)
 }
 
-// AppendAlike is [Service.AppendSimilarFiltered] for all codes of one file. It also finds the crops
+// AppendAlike is [Service.AppendSimilar] for all codes of one file. It also finds the crops
 // and the frames that issuers have published.
 func (s *Service) AppendAlike(
 	ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string,
@@ -93,12 +88,7 @@ func (s *Service) AppendAlikeForClaim(
 }
 
 // AppendSimilarBatch appends the answers about up to MaxBatch codes, by their canonical forms.
-func (s *Service) AppendSimilarBatch(ctx context.Context, b []byte, codes []iscc.Code) (_ []byte, err error) {
-	return s.AppendSimilarBatchFiltered(ctx, b, codes, client.Filter{})
-}
-
-// AppendSimilarBatchFiltered is [Service.AppendSimilarBatch] for the issuers that a filter selects.
-func (s *Service) AppendSimilarBatchFiltered(
+func (s *Service) AppendSimilarBatch(
 	ctx context.Context, b []byte, codes []iscc.Code, f client.Filter,
 ) (_ []byte, err error) {
 	b = append(b, `{"results":{`...)

@@ -19,12 +19,7 @@ import (
 // is cut. TestValuesEqualTheAnswers keeps their members equal.
 
 // Lookup is [Service.AppendLookup] with a value as its result.
-func (s *Service) Lookup(ctx context.Context, artifact [32]byte, cursor string) (*client.Lookup, error) {
-	return s.LookupFiltered(ctx, artifact, client.Filter{}, cursor)
-}
-
-// LookupFiltered is [Service.Lookup] for the assertions that the filter selects.
-func (s *Service) LookupFiltered(
+func (s *Service) Lookup(
 	ctx context.Context, artifact [32]byte, f client.Filter, cursor string,
 ) (*client.Lookup, error) {
 	p := s.openTypedPage()

@@ -31,14 +31,15 @@ func (h *testHome) compareValues(artifact [32]byte) {
 		return b
 	}
 
-	lookup, err := s.Lookup(ctx, artifact, "")
+	lookup, err := s.Lookup(ctx, artifact, client.Filter{}, "")
 	must(t, err)
-	same(lookup, decode[*client.Lookup](t, answer(s.AppendLookup(ctx, nil, artifact, ""))))
+	same(lookup, decode[*client.Lookup](t, answer(s.AppendLookup(ctx, nil, artifact, client.Filter{}, ""))))
 
 	artifacts := [][32]byte{{1}, artifact, artifact}
 	batch, err := s.LookupBatch(ctx, artifacts)
 	must(t, err)
-	same(batch, decode[struct{ Results map[string]*client.Lookup }](t, answer(s.AppendBatch(ctx, nil, artifacts))).Results)
+	same(batch, decode[struct{ Results map[string]*client.Lookup }](t, answer(s.AppendBatch(ctx, nil, artifacts,
+		client.Filter{}))).Results)
 
 	for _, shown := range lookup.Assertions[:min(3, len(lookup.Assertions))] {
 		id, err := protocol.ParseAssertionID(shown.ID)

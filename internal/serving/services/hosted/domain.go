@@ -150,7 +150,7 @@ func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, erro
 		check, result := h.lookUp(ctx, taskOf(id, p))
 		if result == tokenFound {
 			// A client that waits for the log must not use up the day's verifications meanwhile.
-			if err := h.logReady(); err != nil {
+			if err := h.options.Store.Ready(); err != nil {
 				return DomainCheck{}, err
 			}
 			if err := take(issuer.verifying, now, "verified domains"); err != nil {
@@ -185,7 +185,7 @@ const (
 // lookUp asks the domain for the token. The check has the other records that were found.
 func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, lookResult) {
 	check := DomainCheck{Domain: t.Domain, Name: t.Name, Value: t.Value, At: h.options.Now().UTC()}
-	values, ttl, err := h.askDNS(ctx, t.Name)
+	values, ttl, err := h.options.DNS.TXTWithTTL(ctx, t.Name)
 	check.cachedFor = ttl
 	if errors.Is(err, issuers.ErrResolverDown) {
 		check.Detail = "this node's own DNS resolver did not answer; nothing was decided"

@@ -75,20 +75,6 @@ func (h *Issuers) foundWildcard(ctx context.Context, c *DomainCheck) bool {
 	return err == nil && dnswait.SameRecords(printable(values), c.Found)
 }
 
-// timedDNS is implemented by a DNS that knows for how long its resolver keeps an answer.
-type timedDNS interface {
-	TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error)
-}
-
-// askDNS returns the TXT records at a name, and the answer's remaining lifetime if that is known.
-func (h *Issuers) askDNS(ctx context.Context, name string) ([]string, time.Duration, error) {
-	if timed, ok := h.options.DNS.(timedDNS); ok {
-		return timed.TXTWithTTL(ctx, name)
-	}
-	values, err := h.options.DNS.TXT(ctx, name)
-	return values, 0, err
-}
-
 // tokenText quotes a record that printable returned.
 func tokenText(found string) string {
 	if len(found) > maxTokenText {

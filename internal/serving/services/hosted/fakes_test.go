@@ -79,6 +79,25 @@ func (f *fakes) Issuer(_ context.Context, id string) (*protocol.Issuer, store.Re
 	return nil, store.Record{}, store.ErrNotFound
 }
 
+func (f *fakes) VisitIssuerRecords(
+	_ context.Context, id string, _ int, visit func(*protocol.Issuer, uint64),
+) (more bool, _ error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, record := range slices.Backward(f.log) {
+		if record.ID == id {
+			visit(record, record.Sequence)
+		}
+	}
+	return false, nil
+}
+
+func (f *fakes) Ready() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.failAppend
+}
+
 func (f *fakes) AppendStatement(ctx context.Context, s protocol.Statement) (store.Appended, error) {
 	f.mu.Lock()
 	hold := f.hold
@@ -140,6 +159,14 @@ func (*fakes) Record(context.Context, [32]byte) (store.Record, error) {
 	return store.Record{}, store.ErrNotFound
 }
 
+func (*fakes) IssuerBefore(context.Context, string, store.LogPosition) (*protocol.Issuer, error) {
+	return nil, store.ErrNotFound
+}
+
+func (*fakes) Follow(context.Context, uint64, int, func(protocol.Kind, []byte) bool) ([]store.Record, uint64, error) {
+	return nil, 0, nil
+}
+
 func (f *fakes) VisitIssuer(
 	_ context.Context, _ string, limit int, cursor string, visit func(*store.AssertionState),
 ) (string, error) {
@@ -176,9 +203,16 @@ func (f *fakes) TXT(_ context.Context, name string) ([]string, error) {
 	return f.txt[name], nil
 }
 
+func (f *fakes) TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error) {
+	values, err := f.TXT(ctx, name)
+	return values, 0, err
+}
+
 func (f *fakes) FindKey(context.Context, string, string) (protocol.FoundKey, error) {
 	return protocol.FoundKey{}, &protocol.Error{Code: protocol.KeyNotFound}
 }
+
+func (*fakes) Refresh(context.Context, string) {}
 
 func (f *fakes) set(change func()) {
 	f.mu.Lock()

@@ -58,12 +58,8 @@ func (h *Issuers) lastVerification(
 func (h *Issuers) endedVerification(
 	ctx context.Context, id string, matches func(domain string) bool,
 ) (last verification, _ error) {
-	history, ok := h.options.Store.(issuers.History)
-	if !ok {
-		return last, nil
-	}
 	var next time.Time // when the record after the visited one was issued
-	_, err := history.VisitIssuerRecords(ctx, id, maxRecordsSearched, func(r *protocol.Issuer, _ uint64) {
+	_, err := h.options.Store.VisitIssuerRecords(ctx, id, maxRecordsSearched, func(r *protocol.Issuer, _ uint64) {
 		if last.Domain == "" && matches(r.Domain) {
 			last = verificationIn(r, next)
 		}
@@ -125,11 +121,6 @@ func (h *Issuers) recoverGap(ctx context.Context, issuer *hostedIssuer, record *
 	return h.rewrite(ctx, issuer, func(d *document) { d.Domain = domainState{Paused: last} })
 }
 
-// ownership is implemented by a [Directory] that can tell when a domain has a new owner.
-type ownership interface {
-	ChangedHands(ctx context.Context, record *protocol.Issuer, domain string) bool
-}
-
 // keptSince returns the time of verification that an issuer keeps now that a domain has its token. It
 // returns the zero time if the verification starts afresh.
 func (h *Issuers) keptSince(ctx context.Context, issuer *hostedIssuer, domain string) (time.Time, error) {
@@ -144,8 +135,7 @@ func (h *Issuers) keptSince(ctx context.Context, issuer *hostedIssuer, domain st
 	// Only a failed look ends the wait, so the node's own downtime does not count.
 	paused, waiting := issuer.awaited()
 	inTime := waiting && paused.Domain == domain || h.options.Now().Sub(last.Ended) <= issuers.MaxGap
-	owners, canTell := h.options.Directory.(ownership)
-	if !inTime || canTell && owners.ChangedHands(ctx, record, domain) {
+	if !inTime || h.options.Directory.ChangedHands(ctx, record, domain) {
 		return time.Time{}, nil
 	}
 	return last.Since, nil

@@ -3,7 +3,6 @@ package hosted_test
 import (
 	"context"
 	"regexp"
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -86,20 +85,6 @@ func TestAVerificationResumesWhenItsTokenReturns(t *testing.T) {
 	}
 }
 
-// storeWithHistory also shows the earlier records of its only issuer, as the real store does.
-type storeWithHistory struct{ *fakes }
-
-func (s storeWithHistory) VisitIssuerRecords(
-	_ context.Context, _ string, _ int, visit func(*protocol.Issuer, uint64),
-) (more bool, _ error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, record := range slices.Backward(s.log) {
-		visit(record, record.Sequence)
-	}
-	return false, nil
-}
-
 func TestAGapOutlastsAnUpgradeAndARestore(t *testing.T) {
 	for name, c := range map[string]struct{ upgraded, restored, operatorEnds, tokenMissing, want bool }{
 		"an upgrade":                              {upgraded: true, tokenMissing: true, want: true},
@@ -136,7 +121,7 @@ func TestAGapOutlastsAnUpgradeAndARestore(t *testing.T) {
 				if !c.tokenMissing {
 					f.txt[txt] = records
 				}
-				h = f.open(t, func(o *hosted.Options) { o.Store = storeWithHistory{f} })
+				h = f.open(t)
 				run(t, h)
 				time.Sleep(time.Hour)
 				f.set(func() { f.txt[txt] = records })
@@ -153,6 +138,11 @@ type deadResolver struct{}
 
 func (deadResolver) TXT(context.Context, string) ([]string, error) {
 	return nil, issuers.ErrResolverDown
+}
+
+func (d deadResolver) TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error) {
+	values, err := d.TXT(ctx, name)
+	return values, 0, err
 }
 
 func TestTheNodesOwnOutageIsNoEvidence(t *testing.T) {

@@ -75,12 +75,16 @@ type Store interface {
 
 // Records stores issuer records and documents.
 type Records interface {
+	issuers.History
+
 	// Issuer returns the issuer's record with the highest sequence, or store.ErrNotFound.
 	Issuer(ctx context.Context, id string) (*protocol.Issuer, store.Record, error)
 	// AppendStatement appends a record to the node's local log, and returns when it is durable.
 	AppendStatement(ctx context.Context, statement protocol.Statement) (store.Appended, error)
 	PutState(ctx context.Context, space, key string, value []byte) error
 	State(space string) (map[string][]byte, error)
+	// Ready returns the error with which the store would refuse a record now, or nil.
+	Ready() error
 }
 
 // Activity reads issuers' assertions; see *store.Store. What visit gets is valid until it returns.
@@ -93,12 +97,20 @@ type Activity interface {
 		visit func(*store.AssertionState)) (truncated bool, err error)
 }
 
+// DNS finds the TXT records that verify domains. It is called from several goroutines.
+type DNS interface {
+	issuers.DNS
+	// TXTWithTTL is TXT with the time for which the resolver will keep its answer.
+	TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error)
+}
+
 // Directory knows the state of issuers. A *issuers.Directory is one. It is called from several
 // goroutines.
 type Directory interface {
 	Issuer(ctx context.Context, id string) (*issuers.State, error)
 	Learned(r protocol.Record)
 	Confirmed(id, domain, nonce string, at time.Time)
+	ChangedHands(ctx context.Context, record *protocol.Issuer, domain string) bool
 }
 
 // Defaults and bounds.
@@ -142,7 +154,7 @@ type Policy struct {
 type Options struct {
 	Store     Store
 	Directory Directory
-	DNS       issuers.DNS
+	DNS       DNS
 	// Sign signs an issuer record with the node's key.
 	Sign    func(protocol.IssuerDraft) (*protocol.Issuer, error)
 	Home    string // this node's domain

@@ -261,7 +261,7 @@ func (h *Issuers) change(
 		return nil, fmt.Errorf("this node's own record would be rejected: %w", err)
 	}
 	// What the journal has takes effect sooner or later, so it must not get what the log will refuse.
-	if err := h.logReady(); err != nil {
+	if err := h.options.Store.Ready(); err != nil {
 		return nil, err
 	}
 	replaced := replacedVerification(issuer.id, before, &draft)
@@ -280,14 +280,6 @@ func (h *Issuers) change(
 		h.warn("cannot record the end of an issuer's earlier verification, so a restore could bring it back", issuer, err)
 	}
 	return next, nil
-}
-
-// logReady returns the error with which the store would refuse a record now, if it can tell.
-func (h *Issuers) logReady() error {
-	if log, ok := h.options.Store.(interface{ Ready() error }); ok {
-		return log.Ready()
-	}
-	return nil
 }
 
 // LockRecord keeps the issuer's record unchanged until release is called, which must be soon. A

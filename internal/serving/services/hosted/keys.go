@@ -81,7 +81,7 @@ func (h *Issuers) AddKey(
 	if err != nil {
 		return protocol.IssuerKey{}, err
 	}
-	if err := h.logReady(); err != nil { // the challenge stays valid, so the request can be repeated
+	if err := h.options.Store.Ready(); err != nil { // the challenge stays valid, so the request can be repeated
 		return protocol.IssuerKey{}, err
 	}
 	if !issuer.useChallenge(challenge, h.options.Now()) {

@@ -121,15 +121,9 @@ func TestARestoreWithoutPeersLiftsNoRestriction(t *testing.T) {
 	wantKind(t, "after the operator has lifted the suspension", h.May(suspended, hosted.ActionCreate), 0)
 }
 
-// closableLog is a store that says beforehand whether it takes records, as the real one does.
-type closableLog struct{ *fakes }
-
-func (l closableLog) Ready() error { return l.failAppend }
-
 func TestARequestThatTheLogRefusesChangesNothing(t *testing.T) {
 	f, ctx := newFakes(t), t.Context()
 	h := f.open(t, func(o *hosted.Options) {
-		o.Store = closableLog{f}
 		o.Revocations = restoretest.Open(t, filepath.Join(t.TempDir(), "revocations"))
 	})
 	id, _ := create(t, h, "Harbour News")

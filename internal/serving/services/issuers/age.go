@@ -110,8 +110,9 @@ func (d *Directory) claimLogged(
 	ctx context.Context, latest *protocol.Issuer, domain string, verifiedAt time.Time,
 ) (time.Time, error) {
 	first := latest
-	if history, ok := d.options.Store.(History); ok && latest.Sequence > 1 {
-		_, err := history.VisitIssuerRecords(ctx, latest.ID, maxRecordsRead, func(r *protocol.Issuer, _ uint64) {
+	if latest.Sequence > 1 {
+		_, err := d.options.Store.VisitIssuerRecords(ctx, latest.ID, maxRecordsRead, func(r *protocol.Issuer,
+			_ uint64) {
 			if r.Domain == domain && r.VerifiedAt.Equal(verifiedAt) {
 				first = r
 			}

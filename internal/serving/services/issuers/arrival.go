@@ -30,11 +30,6 @@ func (a *arrival) follows(l Logged) bool {
 	return ownErr == nil && otherErr == nil && own.Epoch > other.Epoch
 }
 
-// recordFinder reads a stored record, with its positions in logs, by its hash. A *store.Store is one.
-type recordFinder interface {
-	Record(ctx context.Context, hash [32]byte) (store.Record, error)
-}
-
 // readArrivals completes the arrivals of the records that have ended a domain's period. If a record
 // cannot be read, assertions count from their own arrival.
 func (d *Directory) readArrivals(ctx context.Context, periods []period) {
@@ -47,11 +42,7 @@ func (d *Directory) readArrivals(ctx context.Context, periods []period) {
 
 // readArrival completes an arrival, or leaves it unchanged if its record cannot be read.
 func (d *Directory) readArrival(ctx context.Context, a *arrival) {
-	records, ok := d.options.Store.(recordFinder)
-	if !ok {
-		return
-	}
-	if held, err := records.Record(ctx, a.hash); err == nil && len(held.Positions) > 0 {
+	if held, err := d.options.Store.Record(ctx, a.hash); err == nil && len(held.Positions) > 0 {
 		a.at = held.IngestedAt
 		a.position = held.Positions[0] // a home could repeat the record in a later log
 	}

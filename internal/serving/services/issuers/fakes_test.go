@@ -59,6 +59,28 @@ func (f *fakes) Issuer(_ context.Context, id string) (*protocol.Issuer, store.Re
 	return nil, store.Record{}, store.ErrNotFound
 }
 
+// VisitIssuerRecords knows only the latest record. A chronicle keeps the earlier ones too.
+func (f *fakes) VisitIssuerRecords(
+	ctx context.Context, id string, _ int, visit func(*protocol.Issuer, uint64),
+) (more bool, _ error) {
+	if latest, held, err := f.Issuer(ctx, id); err == nil {
+		visit(latest, held.Seq)
+	}
+	return false, nil
+}
+
+func (*fakes) Record(context.Context, [32]byte) (store.Record, error) {
+	return store.Record{}, store.ErrNotFound
+}
+
+func (*fakes) IssuerBefore(context.Context, string, store.LogPosition) (*protocol.Issuer, error) {
+	return nil, store.ErrNotFound
+}
+
+func (*fakes) Follow(context.Context, uint64, int, func(protocol.Kind, []byte) bool) ([]store.Record, uint64, error) {
+	return nil, 0, nil
+}
+
 func (f *fakes) PutState(_ context.Context, space, key string, value []byte) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -133,6 +155,8 @@ func (f *fakes) FindKey(_ context.Context, domain, fingerprint string) (protocol
 	}
 	return protocol.FoundKey{}, &protocol.Error{Code: protocol.KeyNotFound, Message: "no such key"}
 }
+
+func (*fakes) Refresh(context.Context, string) {}
 
 // set changes the fakes under their lock.
 func (f *fakes) set(change func()) {

@@ -227,7 +227,7 @@ func (d *Directory) ChangedHands(ctx context.Context, record *protocol.Issuer, d
 	if len(before.Anchors) == 0 {
 		return false
 	}
-	d.refreshKeys(ctx, domain)
+	d.options.Keys.Refresh(ctx, domain)
 	published := stillPublished(anchors.Ask(ctx, d.options.Keys, domain, record, d.options.Now()), before.Anchors)
 	return len(published) > 0 && !d.options.Anchors.Of(record.ID).Descends(published, before.Anchors)
 }

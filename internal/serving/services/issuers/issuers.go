@@ -73,13 +73,24 @@ type Keys interface {
 	// the domain answered and has no such key, and a *protocol.UnreachableError where it did not
 	// answer. FindKey is called from several goroutines.
 	FindKey(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, error)
+	// Refresh asks the domain again. After a failure, the cache stays as it was.
+	Refresh(ctx context.Context, domain string)
 }
 
 // Store keeps issuer records and the results of this node's domain checks. A *store.Store is one.
 // It is called from several goroutines.
 type Store interface {
+	History
+
 	// Issuer returns the issuer's record with the highest sequence, or store.ErrNotFound.
 	Issuer(ctx context.Context, id string) (*protocol.Issuer, store.Record, error)
+	// IssuerBefore returns the record that was in force at a log position, or store.ErrNotFound.
+	IssuerBefore(ctx context.Context, id string, before store.LogPosition) (*protocol.Issuer, error)
+	// Record returns the record with this hash, and Follow reads records in their order of arrival.
+	Record(ctx context.Context, hash [32]byte) (store.Record, error)
+	Follow(
+		ctx context.Context, after uint64, limit int, wanted func(kind protocol.Kind, domain []byte) bool,
+	) (records []store.Record, last uint64, err error)
 	PutState(ctx context.Context, space, key string, value []byte) error
 	State(space string) (map[string][]byte, error)
 }

@@ -12,19 +12,6 @@ import (
 
 // This file finds out which of an issuer's keys its domain publishes.
 
-// refreshing is implemented by [Keys] that have a cache.
-type refreshing interface {
-	// Refresh asks the domain again. After a failure, the cache stays as it was.
-	Refresh(ctx context.Context, domain string)
-}
-
-// refreshKeys replaces a domain's cached keys, if there is a cache.
-func (d *Directory) refreshKeys(ctx context.Context, domain string) {
-	if keys, cached := d.options.Keys.(refreshing); cached {
-		keys.Refresh(ctx, domain)
-	}
-}
-
 // CheckKeys asks an issuer's confirmed domain which of the issuer's keys it publishes, without waiting
 // for the daily check. [Directory.Issuer] shows the result as soon as CheckKeys returns. It does nothing
 // for an issuer without a confirmed domain. The caller limits how often it is called. Errors are
@@ -43,7 +30,7 @@ func (d *Directory) CheckKeys(ctx context.Context, id string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, tokenTimeout)
 	defer cancel()
-	d.refreshKeys(ctx, record.Domain)
+	d.options.Keys.Refresh(ctx, record.Domain)
 	d.updateKeys(ctx, check, record)
 	return nil
 }
@@ -91,7 +78,7 @@ func (d *Directory) updateKeys(
 	check.staleKeys = false
 	d.mu.Unlock()
 	if stale {
-		d.refreshKeys(ctx, check.domain)
+		d.options.Keys.Refresh(ctx, check.domain)
 	}
 	answer := anchors.Ask(ctx, d.options.Keys, check.domain, record, d.options.Now())
 	found, lost := d.recordKeys(check, record, answer)

@@ -60,7 +60,7 @@ func (d *Directory) closeLastGap(ctx context.Context, check *domainCheck) {
 	if err != nil {
 		d.options.Logger.Warn("cannot read the issuer's record", "issuer", check.id, "error", err)
 	} else {
-		d.refreshKeys(ctx, check.domain)
+		d.options.Keys.Refresh(ctx, check.domain)
 		answer = anchors.Ask(ctx, d.options.Keys, check.domain, record, d.options.Now())
 	}
 	d.finishCheck(check, func(now time.Time) {

@@ -33,12 +33,6 @@ type party struct {
 // cachedParties bounds the joined states that are kept in memory.
 const cachedParties = 4_096
 
-// Logs finds the record that was in force at a log position. A *store.Store is one. If Options.Store
-// is not, an old ID keeps the latest record that its home has written.
-type Logs interface {
-	IssuerBefore(ctx context.Context, id string, before store.LogPosition) (*protocol.Issuer, error)
-}
-
 // joined returns the state of an ID that the ledger concerns.
 func (d *Directory) joined(ctx context.Context, id string) (*State, error) {
 	p := &party{version: d.ledger.version.Load()}
@@ -138,11 +132,8 @@ func (p *party) needsOwnAnchors(i int) bool {
 
 // recordAt returns the record that an ID had when the issuer left it.
 func (d *Directory) recordAt(ctx context.Context, m *protocol.Move, latest *protocol.Issuer) (*protocol.Issuer, error) {
-	logs, ok := d.options.Store.(Logs)
-	if !ok {
-		return latest, nil
-	}
-	record, err := logs.IssuerBefore(ctx, m.IssuerID, store.LogPosition{Origin: m.Log.String(), Index: m.LogSize})
+	left := store.LogPosition{Origin: m.Log.String(), Index: m.LogSize}
+	record, err := d.options.Store.IssuerBefore(ctx, m.IssuerID, left)
 	if errors.Is(err, store.ErrNotFound) {
 		return latest, nil
 	}

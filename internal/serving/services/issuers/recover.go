@@ -98,22 +98,14 @@ func (d *Directory) settle(ctx context.Context) error {
 	return nil
 }
 
-// recordLister reads records in their order of arrival. A *store.Store is one.
-type recordLister interface {
-	Follow(
-		ctx context.Context, after uint64, limit int, wanted func(kind protocol.Kind, domain []byte) bool,
-	) (records []store.Record, last uint64, err error)
-}
-
 // search gives a check to every issuer in the store that needs one and has none.
 func (d *Directory) search(ctx context.Context) error {
 	d.mu.Lock()
 	d.recovery.overflowed, d.recovery.searched = false, time.Time{}
 	d.mu.Unlock()
-	lister, more := d.options.Store.(recordLister)
 	isIssuer := func(kind protocol.Kind, _ []byte) bool { return kind == protocol.KindIssuer }
-	for after := uint64(0); more; after += searchPage {
-		records, last, err := lister.Follow(ctx, after, searchPage, isIssuer)
+	for after, more := uint64(0), true; more; after += searchPage {
+		records, last, err := d.options.Store.Follow(ctx, after, searchPage, isIssuer)
 		if err != nil {
 			return fmt.Errorf("reading the issuers' records: %w", err)
 		}

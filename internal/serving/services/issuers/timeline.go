@@ -20,8 +20,7 @@ const (
 	maxLookBacks = 4
 )
 
-// History reads an issuer's earlier records. A *store.Store is one. If Options.Store is not, an
-// issuer's latest record stands for its whole past.
+// History reads an issuer's earlier records. A *store.Store is one.
 type History interface {
 	// VisitIssuerRecords visits at most limit records, the latest first, each with its Seq in the
 	// store, and reports whether there are more.
@@ -88,16 +87,16 @@ func appendPeriod(periods []period, p period) []period {
 
 // readPeriods returns an issuer's periods up to a record, oldest first. There is at least one.
 func (d *Directory) readPeriods(ctx context.Context, record *protocol.Issuer, seq uint64) ([]period, error) {
-	history, ok := d.options.Store.(History)
-	if !ok || record.Sequence == 1 {
+	if record.Sequence == 1 {
 		return extend(nil, record, seq), nil
 	}
 	read := []period{periodOf(record, seq)}
-	more, err := history.VisitIssuerRecords(ctx, record.ID, maxRecordsRead, func(r *protocol.Issuer, seq uint64) {
+	add := func(r *protocol.Issuer, seq uint64) {
 		if r.Sequence < record.Sequence {
 			read = append(read, periodOf(r, seq))
 		}
-	})
+	}
+	more, err := d.options.Store.VisitIssuerRecords(ctx, record.ID, maxRecordsRead, add)
 	if err != nil {
 		return nil, err
 	}

@@ -82,7 +82,7 @@ type Keys interface {
 	Keys(ctx context.Context, domain string) (*discovery.Report, error)
 }
 
-// Log stores observations: a *[store.Store]. It is called from several goroutines.
+// Log stores observations: that of package confirmation. It is called from several goroutines.
 type Log interface {
 	// AppendStatement adds an observation to the node's local log, and returns when it is durable.
 	AppendStatement(ctx context.Context, st protocol.Statement) (store.Appended, error)
@@ -90,13 +90,9 @@ type Log interface {
 	// them, until visit returns false. The order is by observer, newest first.
 	Observed(ctx context.Context, domain, fingerprint string, observers []string,
 		visit func(o *protocol.Observation) (more bool)) error
-}
-
-// deferrer is a Log that can confirm many observations in one record, as that of package
-// confirmation does.
-type deferrer interface {
-	// Defer reports whether the observation need not be logged now. It may move LastSeen forward.
-	// changed is false for a repeated observation, and for the first look at a domain.
+	// Defer reports whether the observation need not be logged now, because one record will confirm
+	// many. It may move LastSeen forward. changed is false for a repeated observation, and for the
+	// first look at a domain.
 	Defer(ctx context.Context, draft *protocol.ObservationDraft, changed bool) (bool, error)
 }
 

@@ -71,6 +71,10 @@ func (w *fixture) Observed(_ context.Context, domain, fingerprint string, observ
 	return nil
 }
 
+func (*fixture) Defer(context.Context, *protocol.ObservationDraft, bool) (bool, error) {
+	return false, nil
+}
+
 func (w *fixture) Keys(_ context.Context, domain string) (*discovery.Report, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

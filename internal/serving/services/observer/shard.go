@@ -150,15 +150,13 @@ func (s *shard) observe(ctx context.Context, t task) error {
 	now, firstLook := o.options.Now(), known.neverSeen
 	for _, change := range known.compare(r, o.options.Refresh) {
 		change.draft.Observer, change.draft.Network, change.draft.Domain = o.options.Node, o.options.Network, r.Domain
-		if log, ok := o.options.Log.(deferrer); ok {
-			deferred, err := log.Defer(ctx, &change.draft, change.why != isOld && !firstLook)
-			if err != nil {
-				return fmt.Errorf("deferring an observation: %w", err)
-			}
-			if deferred {
-				known.keep(change)
-				continue
-			}
+		deferred, err := o.options.Log.Defer(ctx, &change.draft, change.why != isOld && !firstLook)
+		if err != nil {
+			return fmt.Errorf("deferring an observation: %w", err)
+		}
+		if deferred {
+			known.keep(change)
+			continue
 		}
 		if !known.day.spend(now) || !o.day.spend(now) {
 			o.stats.overBudget.Add(1)

@@ -25,6 +25,10 @@ func (a appended) AppendStatement(ctx context.Context, st protocol.Statement) (s
 	return answer, err
 }
 
+func (appended) Defer(context.Context, *protocol.ObservationDraft, bool) (bool, error) {
+	return false, nil
+}
+
 // TestInStore runs an observer with a real store, and then a second one with the same store, which
 // logs nothing again.
 func TestInStore(t *testing.T) {
