@@ -66,7 +66,7 @@ func onBothEngines(t *testing.T, test func(*testing.T, *openHouse)) {
 	t.Parallel()
 	t.Run("bbolt", func(t *testing.T) { test(t, newOpenHouse(t, nil)) })
 	t.Run("PostgreSQL", func(t *testing.T) {
-		database, err := postgres.Open(pgtest.StartSingle(t).URL("node"), false)
+		database, err := postgres.Open(pgtest.StartSingle(t).URL("node"), postgres.Options{})
 		must(t, err)
 		t.Cleanup(database.Close)
 		test(t, newOpenHouse(t, database))

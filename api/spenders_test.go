@@ -27,7 +27,7 @@ func withSmallBudgets(t *testing.T, signup accounts.Signup, test func(*testing.T
 	t.Parallel()
 	t.Run("bbolt", func(t *testing.T) { test(t, newSmallHouse(t, signup, nil)) })
 	t.Run("PostgreSQL", func(t *testing.T) {
-		database, err := postgres.Open(pgtest.StartSingle(t).URL("node"), false)
+		database, err := postgres.Open(pgtest.StartSingle(t).URL("node"), postgres.Options{})
 		must(t, err)
 		t.Cleanup(database.Close)
 		test(t, newSmallHouse(t, signup, database))

@@ -21,7 +21,7 @@ func TestWebhooksRecordTheirCreator(t *testing.T) {
 	if !strings.HasPrefix(admins.CreatedBy, "acc_") || admins.CreatedBy == owners.CreatedBy {
 		t.Fatalf("the owner created %+v, and the admin %+v", owners, admins)
 	}
-	_, err := w.api.Feed.AddWebhook(t.Context(), issuer, w.receiver.URL, feed.Filter{})
+	_, err := w.api.Feed.AddWebhook(t.Context(), issuer, "", w.receiver.URL, feed.Filter{})
 	must(t, err)
 	expect(t, owner.send("DELETE", "/orgs/"+w.id+"/members/"+admins.CreatedBy+"/credentials", ""), 200, admins.ID)
 	left := owner.send("GET", "/webhooks", "", "x-issuer", issuer)

@@ -5,11 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"slices"
 	"strings"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"mirnode/iscc"
 )
@@ -86,36 +83,5 @@ func TestCompositeCodes(t *testing.T) {
 		if got.String() != c.want || (err == nil) != (c.want != "") {
 			t.Errorf("%s: got %s, %v", c.name, got, err)
 		}
-	}
-}
-
-func TestIndexFindsWhatAScanFinds(t *testing.T) {
-	var index iscc.Index
-	var all []iscc.Code
-	found := 0
-	rapid.Check(t, func(t *rapid.T) {
-		c := iscc.Code{Medium: rapid.SampledFrom([]iscc.Medium{iscc.Image, iscc.Video}).Draw(t, "medium"), Bits: iscc.MaxBits}
-		for i := range c.Body {
-			c.Body[i] = 0xaaaaaaaaaaaaaaaa
-			for _, bit := range rapid.SliceOfN(rapid.IntRange(0, 63), 0, 9).Draw(t, "flips") {
-				c.Body[i] ^= 1 << (bit * 17 % 64)
-			}
-		}
-		index.Add(c)
-		all, c.Bits = append(all, c), rapid.SampledFrom([]int{256, 64}).Draw(t, "bits")
-		var got, want []int
-		index.Search(c, func(n, _ int) { got = append(got, n) })
-		for n := range all {
-			if c.Similar(all[n]) {
-				want = append(want, n)
-			}
-		}
-		if slices.Sort(got); !slices.Equal(got, want) {
-			t.Fatal(got, want)
-		}
-		found += len(got) - 1
-	})
-	if found == 0 {
-		t.Error("no two codes were similar")
 	}
 }

@@ -57,7 +57,7 @@ func connect(e environment) (*process, error) {
 
 // openDatabase connects to store.url, and refuses a database on which the log could fork.
 func openDatabase(c settings.Effective, logger *slog.Logger) (*postgres.Server, error) {
-	db, err := postgres.OpenWith(c.Store.URL, postgres.Options{
+	db, err := postgres.Open(c.Store.URL, postgres.Options{
 		Synchronous:   c.Store.Synchronous,
 		NeverPromoted: postgres.SplitNames(c.Store.NeverPromoted),
 		SameLog:       func(h postgres.Holder) bool { return lease.SharedBy(h).Log == c.LogOrigin().String() },

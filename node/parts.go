@@ -184,7 +184,7 @@ func (p *parts) work(ctx context.Context) (stop func()) {
 	var running sync.WaitGroup
 	running.Go(func() { p.guard.Run(ctx) })
 	running.Go(func() { p.watchProblems(ctx) })
-	stopJobs := p.runtime.StartAfter(initiative.Own(ctx, p.clockInDoubt), p.guard.Active())
+	stopJobs := p.runtime.Start(initiative.Own(ctx, p.clockInDoubt), p.guard.Active())
 	return func() {
 		cancel()
 		running.Wait()

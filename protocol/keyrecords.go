@@ -64,13 +64,8 @@ func (r *memberReader) signingKey() ed25519.PublicKey {
 
 // NewKeyRevocation revokes a key of a domain. The result depends only on the arguments. The error
 // is an [*Error], for an invalid domain, network or key.
-func NewKeyRevocation(domain string, network Network, key ed25519.PrivateKey) (*KeyRevocation, error) {
-	return NewKeyRevocationWith(domain, network, key)
-}
-
-// NewKeyRevocationWith is [NewKeyRevocation] for a key that may be kept elsewhere; see
-// [Draft.SignWith].
-func NewKeyRevocationWith(domain string, network Network, key crypto.Signer) (*KeyRevocation, error) {
+// The key may be kept elsewhere; see [Draft.SignWith].
+func NewKeyRevocation(domain string, network Network, key crypto.Signer) (*KeyRevocation, error) {
 	fingerprint, err := signingFingerprint(key)
 	if err != nil {
 		return nil, err

@@ -118,20 +118,6 @@ func (o *Observation) Signer() (domain, fingerprint string) { return o.Observer,
 // IssuedAt returns LastSeen.
 func (o *Observation) IssuedAt() time.Time { return o.LastSeen }
 
-// Covers reports whether the observation is evidence for the key at a time: from
-// [ObservationRefresh] before FirstSeen, or from the key's published creation if that is earlier,
-// until ObservationRefresh after LastSeen, but not later than [ClockSkew] after the key's expiry.
-func (o *Observation) Covers(t time.Time) bool {
-	from, to := o.FirstSeen.Add(-ObservationRefresh), o.LastSeen.Add(ObservationRefresh)
-	if created := o.Key.Created; !created.IsZero() && created.Before(from) {
-		from = created
-	}
-	if expires := o.Key.Expires; !expires.IsZero() && expires.Add(ClockSkew).Before(to) {
-		to = expires.Add(ClockSkew)
-	}
-	return !t.Before(from) && !t.After(to)
-}
-
 // ObservationDraft is an unsigned observation.
 type ObservationDraft struct {
 	Observer  string

@@ -36,7 +36,7 @@ func TestSignWith(t *testing.T) {
 	succession := protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: at}
 	for name, sign := range map[string]func(crypto.Signer) (record, error){
 		"claim":        func(k crypto.Signer) (record, error) { return testDraft("").SignWith(k) },
-		"revocation":   func(k crypto.Signer) (record, error) { return protocol.NewKeyRevocationWith(domain, network, k) },
+		"revocation":   func(k crypto.Signer) (record, error) { return protocol.NewKeyRevocation(domain, network, k) },
 		"previous key": func(k crypto.Signer) (record, error) { return succession.SignWith(k, testKey(3)) },
 		"next key":     func(k crypto.Signer) (record, error) { return succession.SignWith(testKey(3), k) },
 		"compromise": func(k crypto.Signer) (record, error) {

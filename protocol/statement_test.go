@@ -335,43 +335,6 @@ func TestDescriptorValid(t *testing.T) {
 	}
 }
 
-func TestCovers(t *testing.T) {
-	const day = protocol.ObservationRefresh
-	for _, c := range []struct {
-		name             string
-		created, expires time.Duration // relative to FirstSeen; 0 for none
-		at               time.Duration
-		want             bool
-	}{
-		{name: "between", at: time.Minute, want: true},
-		{name: "a day before FirstSeen", at: -day, want: true},
-		{name: "more than a day before", at: -day - 1},
-		{name: "a day after LastSeen", at: time.Hour + day, want: true},
-		{name: "more than a day after", at: time.Hour + day + 1},
-		{name: "since its creation", created: -100 * day, at: -100 * day, want: true},
-		{name: "before its creation", created: -100 * day, at: -100*day - 1},
-		{name: "created after it was seen", created: day, at: -day, want: true},
-		{name: "until its end", expires: time.Minute, at: time.Minute + protocol.ClockSkew, want: true},
-		{name: "past its end", expires: time.Minute, at: time.Minute + protocol.ClockSkew + time.Millisecond},
-		{name: "its end lies far off", expires: 100 * day, at: 2 * day},
-	} {
-		d := observationDraft()
-		if c.created != 0 {
-			d.Key.Created = noon.Add(c.created)
-		}
-		if c.expires != 0 {
-			d.Key.Expires = noon.Add(c.expires)
-		}
-		o, err := d.Sign(testKey(1))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if o.Covers(noon.Add(c.at)) != c.want {
-			t.Errorf("%s: want %v", c.name, c.want)
-		}
-	}
-}
-
 // TestObservationRoundTrip checks that signing a random draft preserves its values.
 func TestObservationRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

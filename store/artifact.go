@@ -35,9 +35,6 @@ type ArtifactQuery struct {
 	// the issuer with this ID, and of this type.
 	Home, Issuer string
 	Type         protocol.AssertionType
-	// Cursor, if set, is one that SurveyArtifact returned: the assertions after it follow, up to
-	// Limit, in order, without regard to PerHome.
-	Cursor string
 	// Damaged is called with the Record.Seq of each assertion that is left out since it, or what
 	// amends it, is damaged here. Nil: damage is an error, which is right for decisions that depend
 	// on what is held.
@@ -63,7 +60,7 @@ func (q ArtifactQuery) withDefaults(s *Store) (ArtifactQuery, error) {
 // time in their homes' logs, newest first, and then the inactive ones, likewise. truncated means
 // that there are more than the query's bounds allow. Nothing is copied: a state is good until visit
 // returns. visit must neither wait nor call the store, whose files are being read meanwhile. After
-// an error the assertions are not complete. Errors wrap ErrInvalid (ErrCursor).
+// an error the assertions are not complete. Errors wrap ErrInvalid.
 func (s *Store) VisitArtifact(
 	ctx context.Context, artifact [32]byte, q ArtifactQuery, visit func(*AssertionState),
 ) (truncated bool, err error) {
@@ -107,7 +104,7 @@ func (s *Store) VisitArtifacts(
 
 	var order []int
 	for i := range artifacts {
-		if mayHave[i] || q.Cursor != "" { // an invalid cursor is an error even so
+		if mayHave[i] {
 			order = append(order, i)
 			continue
 		}
@@ -131,8 +128,8 @@ func (s *Store) VisitArtifacts(
 func (r *reader) visitArtifact(
 	ctx context.Context, artifact *[32]byte, indexKey uint64, q *ArtifactQuery, visit func(*AssertionState),
 ) (truncated bool, err error) {
-	if truncated, err = r.collect(indexKey, q); err != nil || truncated && q.Whole {
-		return truncated, err
+	if truncated = r.collect(indexKey, q); truncated && q.Whole {
+		return true, nil
 	}
 	for _, e := range r.found {
 		if err := ctx.Err(); err != nil {
@@ -192,25 +189,19 @@ func (s *Store) CountArtifact(ctx context.Context, artifact [32]byte, home strin
 }
 
 // collect finds the entries of an artifact to read. It finishes with the index before log.db is
-// read, so that one cursor of the index serves the amendments too. Errors wrap ErrCursor.
-func (r *reader) collect(indexKey uint64, q *ArtifactQuery) (truncated bool, err error) {
+// read, so that one cursor of the index serves the amendments too.
+func (r *reader) collect(indexKey uint64, q *ArtifactQuery) (truncated bool) {
 	r.found = r.found[:0]
-	from, most := indexkey.Key{IndexKey: indexKey}, q.Scan
-	if q.Cursor != "" {
-		if from.At, err = r.store.openCursor(q.Cursor, digestOf(indexKey)); err != nil {
-			return false, err
-		}
-	}
 	attribute, mask := r.store.indexKeys.AssertionMask(q.Home, q.Issuer, q.Type)
-	r.indexKeys.Start(from, q.Cursor != "")
-	for active := 0; ; most-- {
+	r.indexKeys.Start(indexkey.Key{IndexKey: indexKey}, false)
+	for active, most := 0, q.Scan; ; most-- {
 		e, found := r.indexKeys.Next()
 		switch {
 		case !found:
-			return r.share(q), nil
-		case most == 0 || q.Cursor != "" && len(r.found) == q.Limit:
+			return r.share(q)
+		case most == 0:
 			r.share(q)
-			return true, nil
+			return true
 		case e.Attribute&mask != attribute || r.moved(active, &e):
 			continue
 		}

@@ -17,7 +17,7 @@ type ranked struct {
 // are left out. Active ones come first: the newest of each issuer of a home, then the second of
 // each, and so on; and likewise among the homes.
 func (r *reader) share(q *ArtifactQuery) (truncated bool) {
-	if q.Cursor != "" || len(r.found) <= min(q.Limit, q.PerHome) {
+	if len(r.found) <= min(q.Limit, q.PerHome) {
 		return false
 	}
 	order := make([]ranked, len(r.found))

@@ -170,11 +170,6 @@ func (s *Store) SimilarCodes(
 	return similar, len(found) > limit, nil
 }
 
-// ContentCode returns an issuer's code for an artifact that counts, or nil.
-func (s *Store) ContentCode(ctx context.Context, artifact [32]byte, issuer string) (*protocol.ContentCode, error) {
-	return s.LatestCodes(ctx, &protocol.ContentCodePayload{Artifact: artifact, IssuerID: issuer})
-}
-
 // LatestCodes returns the latest record with the same kind, artifact and issuer as a payload, or nil.
 func (s *Store) LatestCodes(
 	ctx context.Context, like *protocol.ContentCodePayload,

@@ -25,7 +25,7 @@ func serverOf(dir string) (*postgres.Server, error) {
 	if url == "" {
 		return nil, nil
 	}
-	server, err := postgres.Open(fmt.Sprintf("%s%.8x", url, sha256.Sum256([]byte(dir))), false)
+	server, err := postgres.Open(fmt.Sprintf("%s%.8x", url, sha256.Sum256([]byte(dir))), postgres.Options{})
 	if err != nil {
 		return nil, err
 	}

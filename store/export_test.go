@@ -123,3 +123,15 @@ func (s *Store) PostponeUnsorted(ctx context.Context, origin string, index uint6
 		return nil, t.postpone(t.change(log), index, backlog.Failed, until)
 	})
 }
+
+// ResolveMissing is ResolveAll for one body. The error is ErrNotFound if that is not missing.
+func (s *Store) ResolveMissing(
+	ctx context.Context, origin string, index uint64, outcome Outcome, nextTry time.Time,
+) error {
+	outcome.Index = index
+	count, err := s.ResolveAll(ctx, origin, []Outcome{outcome}, []time.Time{nextTry})
+	if err == nil && count == 0 {
+		return fmt.Errorf("%w: entry %d of %s is not missing", ErrNotFound, index, origin)
+	}
+	return err
+}

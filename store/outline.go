@@ -43,9 +43,7 @@ func (s *Store) OutlineArtifact(ctx context.Context, artifact [32]byte) (outline
 	}
 	defer r.end(&err)
 	all := ArtifactQuery{Limit: math.MaxInt, PerHome: math.MaxInt, Scan: math.MaxInt}
-	if _, err := r.collect(s.indexKeys.Artifact(&artifact), &all); err != nil {
-		return nil, err
-	}
+	r.collect(s.indexKeys.Artifact(&artifact), &all)
 	outline = make([]Heading, len(r.found))
 	var unread []uint64
 	for i, e := range r.found {

@@ -27,7 +27,7 @@ type process struct {
 
 func openProcess(t *testing.T, url, dir string, follower bool, o store.Options) process {
 	t.Helper()
-	server, err := postgres.Open(url, false)
+	server, err := postgres.Open(url, postgres.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,9 +22,7 @@ type Provenance = envelope.Provenance
 
 // Bounds of Provenance.
 const (
-	MaxFlags     = envelope.MaxFlags
-	MaxFlagBytes = envelope.MaxFlagBytes
-	MaxQuorum    = envelope.MaxQuorum
+	MaxQuorum = envelope.MaxQuorum
 )
 
 // LogPosition is where a record stands in a node's log.

@@ -226,7 +226,7 @@ func upgrade(dir string) error {
 	}
 	options := withLog(store.Options{})
 	if url := os.Getenv("DATABASE"); url != "" {
-		server, err := postgres.Open(url, false)
+		server, err := postgres.Open(url, postgres.Options{})
 		if err != nil {
 			return err
 		}
@@ -274,7 +274,7 @@ func TestUpgradeFromEachReleaseSurvivesKills(t *testing.T) {
 // testDatabaseOfARelease puts a release's buckets into PostgreSQL, where that release kept the same
 // keys and values, and upgrades them there.
 func testDatabaseOfARelease(t *testing.T, url, release string) {
-	server, err := postgres.Open(url, false)
+	server, err := postgres.Open(url, postgres.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

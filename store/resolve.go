@@ -11,23 +11,10 @@ import (
 
 // This file records what has become of missing bodies.
 
-// ResolveMissing records what became of a missing body: any outcome of Process. One that is still
-// Missing is tried again at nextTry, and given up after MissingAttempts. Errors: ErrNotFound if it
-// is not missing (any more), and those of Process.
-func (s *Store) ResolveMissing(
-	ctx context.Context, origin string, index uint64, outcome Outcome, nextTry time.Time,
-) error {
-	outcome.Index = index
-	count, err := s.ResolveAll(ctx, origin, []Outcome{outcome}, []time.Time{nextTry})
-	if err == nil && count == 0 {
-		return fmt.Errorf("%w: entry %d of %s is not missing", ErrNotFound, index, origin)
-	}
-	return err
-}
-
-// ResolveAll is ResolveMissing for up to MaxOutcomes bodies of one log, in log order, and each with its
-// own next try. It skips those that are not missing, and returns the number of the others. All of them
-// are recorded, or none.
+// ResolveAll records what became of up to MaxOutcomes missing bodies of one log, in log order: any
+// outcome of Process. One that is still Missing is tried again at its next try, and given up after
+// MissingAttempts. ResolveAll skips those that are not missing, and returns the number of the
+// others. All of them are recorded, or none. The errors are those of Process.
 func (s *Store) ResolveAll(ctx context.Context, origin string, outcomes []Outcome, nextTries []time.Time) (int, error) {
 	log, held := s.logs.find(origin)
 	switch {

@@ -16,6 +16,7 @@ import (
 
 	"mirnode/protocol"
 	"mirnode/store"
+	"mirnode/store/internal/envelope"
 )
 
 // thorough has tests of random damages and kills play all their rounds, as make soak does.
@@ -206,7 +207,7 @@ func TestInvalidArgumentsAreRefused(t *testing.T) {
 		"channel": {Channels: []protocol.Channel{"pigeon"}},
 		"form":    {Form: "other"},
 		"flag":    {Flags: []string{""}},
-		"flags":   {Flags: make([]string, store.MaxFlags+1)},
+		"flags":   {Flags: make([]string, envelope.MaxFlags+1)},
 	} {
 		if _, err := s.AppendClaim(t.Context(), claim, p); !errors.Is(err, store.ErrInvalid) {
 			t.Errorf("%s: AppendClaim() = %v, want ErrInvalid", name, err)

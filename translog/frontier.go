@@ -1,8 +1,6 @@
 package translog
 
 import (
-	"encoding/binary"
-	"fmt"
 	"math/bits"
 )
 
@@ -43,34 +41,4 @@ func (f *Frontier) Append(leaf Hash) {
 	}
 	f.roots[level] = leaf
 	f.size++
-}
-
-// MarshalBinary returns the size (8 bytes, big-endian) and the subtrees' roots, largest first.
-func (f *Frontier) MarshalBinary() ([]byte, error) {
-	b := binary.BigEndian.AppendUint64(make([]byte, 0, 8+bits.OnesCount64(f.size)*HashSize), f.size)
-	for level := levels - 1; level >= 0; level-- {
-		if f.size>>level&1 == 1 {
-			b = append(b, f.roots[level][:]...)
-		}
-	}
-	return b, nil
-}
-
-// UnmarshalBinary parses the output of MarshalBinary. On an error, which wraps ErrMalformed, the
-// frontier is unchanged.
-func (f *Frontier) UnmarshalBinary(b []byte) error {
-	if len(b) < 8 {
-		return fmt.Errorf("%w frontier: %d bytes", ErrMalformed, len(b))
-	}
-	read := Frontier{size: binary.BigEndian.Uint64(b)}
-	if b = b[8:]; read.size > MaxSize || len(b) != bits.OnesCount64(read.size)*HashSize {
-		return fmt.Errorf("%w frontier: %d bytes of hashes for %d leaves", ErrMalformed, len(b), read.size)
-	}
-	for level := levels - 1; level >= 0; level-- {
-		if read.size>>level&1 == 1 {
-			read.roots[level], b = Hash(b[:HashSize]), b[HashSize:]
-		}
-	}
-	*f = read
-	return nil
 }

@@ -161,25 +161,3 @@ func FuzzForkJSON(f *testing.F) {
 		}
 	})
 }
-
-func FuzzFrontier(f *testing.F) {
-	l := newLog(f, 700, "a")
-	b, err := l.frontier.MarshalBinary()
-	if err != nil {
-		f.Fatal(err)
-	}
-	f.Add(b)
-	f.Fuzz(func(t *testing.T, data []byte) {
-		var read translog.Frontier
-		if err := read.UnmarshalBinary(data); err != nil {
-			return
-		}
-		if again, err := read.MarshalBinary(); err != nil || !bytes.Equal(again, data) {
-			t.Fatalf("another encoding: %v", err)
-		}
-		read.Root()
-		if read.Size() < translog.MaxSize {
-			read.Append(translog.Hash{})
-		}
-	})
-}

@@ -79,8 +79,12 @@ func TestMisuse(t *testing.T) {
 		"proof of leaf -1":              func() { translog.Grow(l.frontier, l.partialTiles, make([]translog.Hash, 1)).Proof(-1) },
 		"a bundle of 257":               func() { translog.EntryBundle(make([][]byte, 257)) },
 		"an entry of 64 KiB":            func() { translog.EntryBundle([][]byte{make([]byte, translog.MaxEntryBytes+1)}) },
-		"a leaf to a full tree":         func() { full(t).Append(translog.Hash{}) },
-		"appending to a full tree":      func() { f := full(t); translog.Grow(*f, fullPartialTiles(t), make([]translog.Hash, 1)) },
+		"a leaf to a full tree":         func() { translog.FullFrontier().Append(translog.Hash{}) },
+		"appending to a full tree": func() {
+			f := translog.FullFrontier()
+			translog.Grow(*f, fullPartialTiles(t),
+				make([]translog.Hash, 1))
+		},
 	} {
 		func() {
 			defer func() {
@@ -93,18 +97,6 @@ func TestMisuse(t *testing.T) {
 	}
 }
 
-// full returns the frontier of the largest tree.
-func full(t *testing.T) *translog.Frontier {
-	t.Helper()
-	b := make([]byte, 8+translog.HashSize)
-	b[1] = 1 // 2^48
-	f := new(translog.Frontier)
-	if err := f.UnmarshalBinary(b); err != nil || f.Size() != translog.MaxSize {
-		t.Fatal(f.Size(), err)
-	}
-	return f
-}
-
 func fullPartialTiles(t *testing.T) translog.PartialTiles {
 	t.Helper()
 	partialTiles, err := translog.ReadPartialTiles(t.Context(), readerFunc(func(tile translog.Tile) ([]byte, error) {
@@ -114,21 +106,4 @@ func fullPartialTiles(t *testing.T) translog.PartialTiles {
 		t.Fatal(err)
 	}
 	return partialTiles
-}
-
-func TestFrontierBinary(t *testing.T) {
-	f := newLog(t, 700, "a").frontier
-	b, err := f.MarshalBinary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var again translog.Frontier
-	if err := again.UnmarshalBinary(b); err != nil || again != f {
-		t.Fatalf("round trip: %v", err)
-	}
-	for name, bad := range map[string][]byte{"nothing": nil, "short": b[:len(b)-1], "long": append(bytes.Clone(b), 0), "vast": bytes.Repeat([]byte{255}, 8)} {
-		if err := again.UnmarshalBinary(bad); !errors.Is(err, translog.ErrMalformed) || again != f {
-			t.Errorf("%s: UnmarshalBinary() = %v, want ErrMalformed and no change", name, err)
-		}
-	}
 }

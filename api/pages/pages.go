@@ -76,9 +76,6 @@ var scriptTexts = []string{
 
 var templates = language.Cached(TemplatesIn)
 
-// Templates returns a new set of the English templates.
-func Templates() *template.Template { return TemplatesIn(language.English) }
-
 // TemplatesIn returns a new set of the templates in a language, to which package portal adds its own.
 func TemplatesIn(l *language.Language) *template.Template {
 	scriptWords := sync.OnceValue(func() string {

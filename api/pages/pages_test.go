@@ -59,7 +59,7 @@ func FuzzIssuersText(f *testing.F) {
 		if _, err := proof.ReadSaved(text); err == nil {
 			t.Error("the text passes for a proof")
 		}
-		if _, err := share.AppendPreview(nil); err != nil {
+		if _, err := share.Picture().Append(nil); err != nil {
 			t.Error(err)
 		}
 	})

@@ -64,9 +64,6 @@ func (s Share) Picture() Picture {
 	}
 }
 
-// AppendPreview appends [Share.Picture] as PNG.
-func (s Share) AppendPreview(b []byte) ([]byte, error) { return s.Picture().Append(b) }
-
 // Append appends the picture as PNG.
 func (shown Picture) Append(b []byte) ([]byte, error) {
 	p := newPreview(shown.colour, shown.language)
@@ -148,7 +145,7 @@ var typefaceOf = language.Cached(func(l *language.Language) *opentype.Font {
 	return nil
 })
 
-// CanPreview reports whether [Share.AppendPreview] has a typeface for a language.
+// CanPreview reports whether [Share.Picture] has a typeface for a language.
 func CanPreview(l *language.Language) bool { return typefaceOf(l) != nil }
 
 func hasGlyph(face font.Face, r rune) bool {

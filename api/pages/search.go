@@ -237,9 +237,6 @@ type Answer struct {
 // Title returns the answer's heading.
 func (a *Answer) Title() string { return a.text(language.English, ".title") }
 
-// Advice returns what the reader can do.
-func (a *Answer) Advice() string { return a.text(language.English, "") }
-
 func (a *Answer) text(l *language.Language, suffix string) string {
 	return l.Text(a.key()+suffix, len(a.Value), MinPrefix)
 }

@@ -32,8 +32,6 @@ type Share struct {
 	Ended   bool // the link names a statement that has ended, while the headline is about another
 	// OutOfDate is as in Lookup, and only for a claim. The sentences about a file have their own warning.
 	OutOfDate string
-	// Deprecated: Unsettled has no effect, because pages always search by content code too.
-	Unsettled bool
 }
 
 func (Share) template() string { return "share.html" }

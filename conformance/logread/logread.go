@@ -15,8 +15,8 @@
 // # API
 //
 // Open returns a Log. Log.Checkpoint reads the checkpoint. Log.Entries and Log.Bundle read entries,
-// Tree computes their root, Log.TreeRoot that of the tiles. Log.CheckIncluded and
-// Log.CheckConsistent verify with tiles alone. Log.CheckAll does all of it. ParseReceipt and
+// and Tree computes their root. Log.CheckIncluded and Log.CheckConsistent verify with tiles alone.
+// Log.CheckAll does all of it. ParseReceipt and
 // ParseFork read offline proofs. Errors of the kinds ErrMalformed, ErrSignature, ErrProof and
 // ErrStatus are the log's fault; others mean that it was not reached.
 package logread

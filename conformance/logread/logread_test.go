@@ -142,9 +142,6 @@ func TestGood(t *testing.T) {
 		if err != nil || len(entries) != size || int(c.Size) != size {
 			t.Fatalf("size %d: %d entries of %d: %v", size, len(entries), c.Size, err)
 		}
-		if err := log.TreeRoot(t.Context(), c); err != nil {
-			t.Errorf("size %d: the tiles: %v", size, err)
-		}
 		if got := logread.Tree(entries).Root(); got != c.Root {
 			t.Errorf("size %d: root %s, and not %s", size, got, c.Root)
 		}
@@ -232,7 +229,8 @@ func TestInvalidTiles(t *testing.T) {
 	l.tree = &logread.LeafTree{}
 	fill(l.tree, 300)
 	for name, err := range map[string]error{
-		"root": log.TreeRoot(t.Context(), c), "inclusion": log.CheckIncluded(t.Context(), c, 7, line), "consistency": log.CheckConsistent(t.Context(), older, c),
+		"inclusion":   log.CheckIncluded(t.Context(), c, 7, line),
+		"consistency": log.CheckConsistent(t.Context(), older, c),
 	} {
 		if !errors.Is(err, logread.ErrProof) {
 			t.Errorf("%s with other tiles: %v", name, err)

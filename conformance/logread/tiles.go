@@ -20,7 +20,7 @@ func BundlePath(n int64, width int) string {
 	return "tile/entries/" + strings.TrimPrefix(TilePath(0, n, width), "tile/0/")
 }
 
-// Tile reads a tile of hashes, one behind the other, which is not verified yet: see TreeRoot and
+// Tile reads a tile of hashes, one behind the other, which is not verified yet: see
 // CheckIncluded.
 func (l *Log) Tile(ctx context.Context, tile tlog.Tile) ([]byte, error) {
 	if tile.L < 0 || tile.L > 63/TileHeight || tile.N < 0 || tile.W < 1 || tile.W > tileWidth {
@@ -70,22 +70,6 @@ func (t tiles) ReadTiles(all []tlog.Tile) (data [][]byte, err error) {
 // reader returns the hashes of the checkpoint's tree from verified tiles.
 func (l *Log) reader(ctx context.Context, c Checkpoint) tlog.HashReader {
 	return tlog.TileHashReader(tlog.Tree{N: c.Size, Hash: c.Root}, tiles{ctx, l})
-}
-
-// TreeRoot computes the root for the checkpoint's size from the tiles, and returns an error if it
-// is not the checkpoint's.
-func (l *Log) TreeRoot(ctx context.Context, c Checkpoint) error {
-	if c.Size == 0 {
-		return l.checkEmpty(c)
-	}
-	root, err := tlog.TreeHash(c.Size, l.reader(ctx, c))
-	if err != nil {
-		return proofError("the tiles", err)
-	}
-	if root != c.Root {
-		return fmt.Errorf("%w: the tiles have the root %s, but the checkpoint has %s", ErrProof, root, c.Root)
-	}
-	return nil
 }
 
 func (l *Log) checkEmpty(c Checkpoint) error {

@@ -290,16 +290,6 @@ func (p *Peer) Fork(at time.Time, first, second []Record) error {
 	return nil
 }
 
-// Show ends the fork: every client gets its second history, or the first.
-func (p *Peer) Show(second bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if second && p.other != nil {
-		p.log = p.other
-	}
-	p.other = nil
-}
-
 // Misbehave starts one of Misbehaviours; "" ends it. One about entries or checkpoints is about the
 // log at that time.
 func (p *Peer) Misbehave(name string) error {

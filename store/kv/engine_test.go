@@ -28,7 +28,6 @@ func testEngine(t *testing.T, open opener) {
 		"one state":     testOneState,
 		"view kept":     testKeptView,
 		"reopened":      testReopened,
-		"look-ups":      testLookUps,
 		"panics":        testPanics,
 		"closed":        testClosed,
 		"as sorted map": testModel,
@@ -260,43 +259,6 @@ func testReopened(t *testing.T, open opener) {
 		return b.Put([]byte("b"), []byte("2"))
 	})
 	mustHave(t, db, "a", "1", "b", "2", "large", "x")
-}
-
-// prefixed looks for the first keys with a prefix.
-type prefixed struct {
-	prefix string
-	most   int
-	found  []string
-}
-
-func (p *prefixed) Prefix() []byte { return []byte(p.prefix) }
-
-func (p *prefixed) Found(key, value []byte) bool {
-	p.found = append(p.found, string(key)+string(value))
-	return len(p.found) < p.most
-}
-
-func testLookUps(t *testing.T, open opener) {
-	db := open(t, "look-ups")
-	defer mustClose(t, db)
-	mustPut(t, db, "a1", "x", "a2", "y", "a3", "z", "b", "x", "c1", "x")
-	lookups := []*prefixed{{prefix: "c", most: 9}, {prefix: "a", most: 2}, {prefix: "bb", most: 9}, {prefix: "b", most: 9}, {prefix: "d", most: 9}}
-	all := make([]kv.Lookup, len(lookups))
-	for i, l := range lookups {
-		all[i] = l
-	}
-	err := db.View(func(tx kv.Tx) error {
-		kv.LookUp(tx.Bucket([]byte("test")), all)
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, want := range [][]string{{"c1x"}, {"a1x", "a2y"}, nil, {"bx"}, nil} {
-		if got := lookups[i].found; !slices.Equal(got, want) {
-			t.Errorf("%q finds %q, want %q", lookups[i].prefix, got, want)
-		}
-	}
 }
 
 // A panic while a DB is read is its damage, but one of a caller's function is not.

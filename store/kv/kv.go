@@ -13,7 +13,6 @@
 package kv
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 )
@@ -86,28 +85,6 @@ func Each(b Bucket, visit func(key, value []byte) error) error {
 		}
 	}
 	return nil
-}
-
-// Lookup asks for the keys that begin with a prefix.
-type Lookup interface {
-	Prefix() []byte
-	// Found takes the next of them, and reports whether it wants more.
-	Found(key, value []byte) (more bool)
-}
-
-// LookUp answers many look-ups in one bucket. An engine that has a faster way than one after the
-// other has a method LookUp on its buckets.
-func LookUp(b Bucket, lookups []Lookup) {
-	if b, faster := b.(interface{ LookUp([]Lookup) }); faster {
-		b.LookUp(lookups)
-		return
-	}
-	c := b.Cursor()
-	for _, l := range lookups {
-		prefix := l.Prefix()
-		for k, v := c.Seek(prefix); k != nil && bytes.HasPrefix(k, prefix) && l.Found(k, v); k, v = c.Next() {
-		}
-	}
 }
 
 // Ascending is a hint to the engine that this transaction puts only keys after the last one, so

@@ -21,7 +21,7 @@ func TestPgBouncer(t *testing.T) {
 		"pool_mode = transaction", "pool_mode = statement",
 		"pool_mode = transaction\nserver_lifetime = 0", // every transaction gets a new backend
 	} {
-		_, err := postgres.Open(pg.Pooler(settings), false)
+		_, err := postgres.Open(pg.Pooler(settings), postgres.Options{})
 		if !mentions(err, "pool_mode = session") || errors.Is(err, kv.ErrUnavailable) || pg.Exec(schemas) != "" {
 			t.Errorf("%s: Open() = %v, want a lasting error that asks for pool_mode = session, and no schema", settings, err)
 		}
@@ -30,7 +30,7 @@ func TestPgBouncer(t *testing.T) {
 	for _, settings := range []string{"pool_mode = session", "ignore_startup_parameters = search_path"} {
 		pooler := pg.Pooler(settings)
 		for range 2 { // the second gets the server's connections that the first has used
-			server, err := postgres.Open(pooler, false)
+			server, err := postgres.Open(pooler, postgres.Options{})
 			if err != nil {
 				t.Fatalf("%s: Open() = %v, want no error", settings, err)
 			}
@@ -89,7 +89,8 @@ func TestABusyTableDoesNotStopAStart(t *testing.T) {
 	pg.Stall("LOCK older.lease, current.lease IN ACCESS SHARE MODE; COPY other FROM STDIN") // as pg_dump does
 	for schema, wantWarning := range map[string]bool{"older": true, "current": false} {
 		var logged strings.Builder
-		server, err := postgres.OpenWith(pg.URL(schema), postgres.Options{Logger: slog.New(slog.NewTextHandler(&logged, nil))})
+		server, err := postgres.Open(pg.URL(schema), postgres.Options{Logger: slog.New(slog.NewTextHandler(&logged,
+			nil))})
 		if err != nil {
 			t.Fatalf("opening the schema %s returned %v, want nil", schema, err)
 		}
@@ -104,7 +105,7 @@ func TestAReadOnlyDatabaseIsRecognised(t *testing.T) {
 	t.Parallel()
 	pg := pgtest.StartSingle(t)
 	connected := connect(t, pg, "node")
-	reconnecting, err := postgres.Open(pg.URL("other")+"&pool_max_conn_lifetime=1ms", false)
+	reconnecting, err := postgres.Open(pg.URL("other")+"&pool_max_conn_lifetime=1ms", postgres.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

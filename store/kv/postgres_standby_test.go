@@ -102,7 +102,7 @@ func startSingle(t *testing.T) single {
 func (s single) open(neverPromoted ...string) *postgres.Server {
 	s.t.Helper()
 	address := strings.Replace(s.URL("guest"), "user=mir", "user=guest", 1)
-	server, err := postgres.OpenWith(address, postgres.Options{NeverPromoted: neverPromoted})
+	server, err := postgres.Open(address, postgres.Options{NeverPromoted: neverPromoted})
 	if err != nil {
 		s.t.Fatal(err)
 	}

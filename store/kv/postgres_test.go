@@ -19,7 +19,7 @@ import (
 
 func connect(t testing.TB, pg *pgtest.Pair, schema string) *postgres.Server {
 	t.Helper()
-	server, err := postgres.Open(pg.URL(url.QueryEscape(schema)), false)
+	server, err := postgres.Open(pg.URL(url.QueryEscape(schema)), postgres.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,8 @@ func TestFences(t *testing.T) {
 
 	pg.Exec("CREATE USER guest; CREATE SCHEMA AUTHORIZATION guest; REVOKE ALL ON pg_stat_replication FROM public")
 	for _, vouched := range []bool{false, true} {
-		hidden, err := postgres.Open(strings.Replace(pg.URL("guest"), "user=mir", "user=guest", 1), vouched)
+		hidden, err := postgres.Open(strings.Replace(pg.URL("guest"), "user=mir",
+			"user=guest", 1), postgres.Options{Synchronous: vouched})
 		if err != nil || (hidden.Unsafe() == nil) != vouched {
 			t.Fatal(vouched, err)
 		}
@@ -223,12 +224,12 @@ func TestPassfile(t *testing.T) {
 		"first\n": "no line like localhost:5430:postgres:guest:PASSWORD", "*:*:*:*:wrong": "authentication failed",
 	} {
 		write(text)
-		if _, err := postgres.Open(address, false); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := postgres.Open(address, postgres.Options{}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("the file %q: Open() = %v, want %q", text, err, want)
 		}
 	}
 	write("\ufefflocalhost:*:postgres:guest:first\r\n")
-	server, err := postgres.Open(address, false)
+	server, err := postgres.Open(address, postgres.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -213,7 +213,7 @@ func (a *API) addWebhook(c *gin.Context, caller *hosted.Caller) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	made, err := a.Feed.AddWebhookBy(c.Request.Context(), caller.Issuer, caller.Account, address, filter)
+	made, err := a.Feed.AddWebhook(c.Request.Context(), caller.Issuer, caller.Account, address, filter)
 	if err == nil {
 		auth.RowOf(c).Target = made.ID
 	}

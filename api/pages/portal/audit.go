@@ -230,6 +230,3 @@ func (v *View) targetName(id string, assertion *client.Assertion) string {
 	}
 	return id
 }
-
-// Who returns who sent the request of a row, as the audit page names them.
-func (v *View) Who(row *client.AuditRow) string { return v.actor(row).String() }

@@ -9,19 +9,10 @@ import (
 	"mirnode/cmd/internal/bench/copies"
 )
 
-// CopiesOptions change what MeasureCopies does. The zero value reports on the half of the files that
-// is not meant for tuning.
-type CopiesOptions = copies.Options
-
-// Copies is MeasureCopies with the default options.
-func Copies(ctx context.Context, out io.Writer, dir string) error {
-	return MeasureCopies(ctx, out, dir, CopiesOptions{})
-}
-
 // MeasureCopies makes the kinds of copy that people forward from the files *.jpg and *.mp4 below a
 // folder, each of which must show something different. It writes a table in Markdown of how many
 // copies find their original, and how many find another file. Videos need ffmpeg.
-func MeasureCopies(ctx context.Context, out io.Writer, dir string, options CopiesOptions) error {
+func MeasureCopies(ctx context.Context, out io.Writer, dir string, options copies.Options) error {
 	if options.Against != "" {
 		return comparePictures(ctx, out, dir, options)
 	}
@@ -32,7 +23,7 @@ func MeasureCopies(ctx context.Context, out io.Writer, dir string, options Copie
 }
 
 // measureSpeed times the pictures below a folder, and the files *.mp4 in it.
-func measureSpeed(ctx context.Context, out io.Writer, dir string, options CopiesOptions) error {
+func measureSpeed(ctx context.Context, out io.Writer, dir string, options copies.Options) error {
 	pictures, err := copies.FindPictures(dir)
 	if err != nil {
 		return err

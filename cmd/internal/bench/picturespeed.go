@@ -22,7 +22,7 @@ var pictureSteps = [...]string{"mir assert --detail-code", "mir lookup", "a page
 
 // comparePictures writes the processor time that this build and another one need to sign each picture in
 // a folder, and to look up a copy of it. The builds take turns.
-func comparePictures(ctx context.Context, out io.Writer, dir string, o CopiesOptions) error {
+func comparePictures(ctx context.Context, out io.Writer, dir string, o copies.Options) error {
 	paths, err := copies.FindPictures(dir)
 	if err != nil {
 		return err

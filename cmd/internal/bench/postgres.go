@@ -19,7 +19,7 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 		w.print(withoutDatabase)
 		return nil, nil
 	}
-	server, err := postgres.Open(w.Database, false)
+	server, err := postgres.Open(w.Database, postgres.Options{})
 	if err != nil {
 		return nil, err
 	}

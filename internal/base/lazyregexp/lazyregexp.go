@@ -111,11 +111,6 @@ func (r *Regexp) Split(s string, n int) []string {
 	return r.compiled().Split(s, n)
 }
 
-// String returns the pattern.
-func (r *Regexp) String() string {
-	return r.compiled().String()
-}
-
 // SubexpIndex returns the index of a named group, or -1.
 func (r *Regexp) SubexpIndex(name string) int {
 	return r.compiled().SubexpIndex(name)

@@ -62,13 +62,6 @@ func (f *Film) within(box image.Rectangle) *Film {
 	return &part
 }
 
-// Frames returns the codes that a reader asks for, in the order of the video. It leaves out
-// repeated frames and those with too little detail.
-func (f *Film) Frames() []iscc.Code {
-	frames, _, _ := f.Timeline()
-	return frames
-}
-
 // KeyFrames returns up to MaxFrames codes that a signer publishes for a video with an aspect (width /
 // height). They are in the order of the video. A few codes of its central 9:16 window follow, because
 // phone apps crop a wide video to that shape.

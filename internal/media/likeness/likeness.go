@@ -22,7 +22,6 @@ import (
 
 // The most codes that a signer may publish for one file, and that a reader may ask for at once.
 const (
-	MaxCrops  = 16
 	MaxFrames = 64
 	MaxAsked  = 128
 )

@@ -24,7 +24,7 @@ var ErrBlank = errors.New("it shows too little detail to tell it from other file
 func OwnCode(picture *image.Gray) iscc.Code { return iscc.OfPixels(whole(picture)) }
 
 // Crops returns the codes that a signer publishes beside a picture's own: four inner windows, and
-// the picture without its bars or interface if it has any. There are at most MaxCrops, and none if
+// the picture without its bars or interface if it has any. There are at most 16, and none if
 // the picture has too little detail.
 func Crops(picture *image.Gray) []iscc.Code { return cropsOf(subjects(picture)) }
 

@@ -181,11 +181,6 @@ func (k *Keyring) Replaced(fingerprint string) bool {
 	return r.inherited != never && r.vouched != forever
 }
 
-// Leads reports whether one key vouches for a signature through its own endorsements and predecessors.
-func (k *Keyring) Leads(key string, s Signature) bool {
-	return k != nil && NewKeyring([]Key{{Fingerprint: key}}, k.endorsements).Speaks(s)
-}
-
 // Stolen reports whether the domain says that others had the key when a signature was logged, or that
 // they had the key which endorsed it. A key that signs after its own revocation counts as stolen.
 func (k *Keyring) Stolen(s Signature) bool {

@@ -13,14 +13,6 @@ import (
 // maxOnBadge is how many statements about a file a badge lists.
 const maxOnBadge = 3
 
-// ReadBadge is Read for a badge on the site with this host name, which is "" if it is not known. A
-// stranger must not be able to write on a newsroom's site. So if the site's own domain has a position,
-// the badge speaks for that domain alone, and only mentions that others have objected. Otherwise it
-// has no issuer's name, and quotes only issuers with a checked domain that are not suspended.
-func ReadBadge(l *client.Lookup, node, site string) *Reading {
-	return english.readBadge(l, node, site)
-}
-
 func (v voice) readBadge(l *client.Lookup, node, site string) *Reading {
 	own, others := v.ownPosition(l, site)
 	if own != "" {

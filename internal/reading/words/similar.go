@@ -1,8 +1,6 @@
 package words
 
 import (
-	"slices"
-
 	"mirnode/client"
 	"mirnode/internal/reading/position"
 )
@@ -18,14 +16,6 @@ type Likeness struct {
 	Match string
 }
 
-// Unsettled reports whether no issuer with a checked domain has an active assertion about the file.
-//
-// Deprecated: always search by content code too. Anybody can verify a domain, and then hide a denial
-// by asserting something about a copy of the file.
-func Unsettled(l *client.Lookup) bool {
-	return !slices.ContainsFunc(l.Assertions, func(a client.Assertion) bool { return !a.Revoked && Rank(&a) == byDomain })
-}
-
 // ReadSimilar is Read with the answer by content code. It also returns all that is said about similar
 // files, which is never among the Statements. The domain that has been verified longest gets the
 // headline, whether it speaks about the exact file or a similar one.
@@ -39,6 +29,3 @@ func ReadSimilar(l *client.Lookup, similar *client.Similar, node string) (*Readi
 func ReadAsked(l *client.Lookup, similar *client.Similar, node, domain string) (*Reading, []Likeness) {
 	return ReadAnswer(position.Weigh(position.Evidence{Lookup: l, Similar: similar, Asked: domain}), node)
 }
-
-// Beside returns the denials and publications of similar files that are among the Additions.
-func (r *Reading) Beside() []Likeness { return slices.Concat(r.Denials, r.Publications) }

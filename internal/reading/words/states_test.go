@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/internal/reading/words"
 	"mirnode/protocol"
 )
@@ -282,7 +283,7 @@ func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 	l := client.Lookup{Assertions: said("a.test ISSUED_BY, b.test DISPUTE, x DISPUTE unverified")}
 	l.Assertions[0].Issuer.Name, l.Assertions[2].Scope, l.Assertions[2].Signed.Context = "Own", "Chosen", "Chosen"
 	for site, own := range map[string]bool{"a.test": true, "www.a.test": true, "news.a.test": true, "nota.test": false, "": false} {
-		badge, _ := json.Marshal(words.ReadBadge(&l, "node.example", site))
+		badge, _ := json.Marshal(words.In(language.English).ReadBadge(&l, "node.example", site))
 		if got := string(badge); strings.Contains(got, "Chosen") || strings.Contains(got, "Own") != own {
 			t.Errorf("on %q: %s", site, got)
 		}
@@ -291,13 +292,13 @@ func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 
 func TestABadgeSpeaksForTheSitesOwnDomain(t *testing.T) {
 	l := client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY, b.test NOT_ISSUED_BY older")}
-	own := words.ReadBadge(&l, "node.example", "www.a.test")
+	own := words.In(language.English).ReadBadge(&l, "node.example", "www.a.test")
 	text, _ := json.Marshal(own)
 	if own.State != words.Theirs || strings.Contains(string(text), "b.test") || !strings.Contains(own.Others, "have also made statements") {
 		t.Errorf("on its own site: %s", text)
 	}
 	const both = "b.test says this file is not theirs|a.test says this file is theirs"
-	if got := sentences(words.ReadBadge(&l, "node.example", "blog.test")); got != both {
+	if got := sentences(words.In(language.English).ReadBadge(&l, "node.example", "blog.test")); got != both {
 		t.Errorf("on another site: got %q, want %q", got, both)
 	}
 }

@@ -114,7 +114,10 @@ func (t Translator) ReadAnswer(a *position.Answer, node string) (*Reading, []Lik
 	return t.voice.readAnswer(a, node)
 }
 
-// ReadBadge is [ReadBadge] in the translator's language.
+// ReadBadge is Read for a badge on the site with this host name, which is "" if it is not known. A
+// stranger must not be able to write on a newsroom's site. So if the site's own domain has a position,
+// the badge speaks for that domain alone, and only mentions that others have objected. Otherwise it
+// has no issuer's name, and quotes only issuers with a checked domain that are not suspended.
 func (t Translator) ReadBadge(l *client.Lookup, node, site string) *Reading {
 	return t.voice.readBadge(l, node, site)
 }

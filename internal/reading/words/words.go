@@ -80,6 +80,3 @@ func Count(key string, n int) string {
 
 // Time returns a time to the minute, in UTC.
 func Time(t time.Time) string { return english.Time(t) }
-
-// With returns the texts whose keys have one of the prefixes, for scripts.
-func With(prefixes ...string) map[string]string { return english.ForScripts(prefixes...) }

@@ -75,13 +75,9 @@ func (p *Part) load(ctx context.Context) error {
 	return p.Load(ctx)
 }
 
-// Start starts the jobs of all parts. They end with ctx. The returned function also ends them, and
-// waits for them.
-func (r *Runtime) Start(ctx context.Context) (stop func()) { return r.StartAfter(ctx, nil) }
-
-// StartAfter can be called instead of Start. It returns at once, but holds all jobs back until the
-// channel is closed. A nil channel holds nothing back.
-func (r *Runtime) StartAfter(ctx context.Context, allowed <-chan struct{}) (stop func()) {
+// Start starts the jobs of all parts once the channel is closed, or at once if it is nil. It does
+// not wait. The jobs end with ctx. The returned function also ends them, and waits for them.
+func (r *Runtime) Start(ctx context.Context, allowed <-chan struct{}) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	for _, p := range r.all() {
 		jobs := p.Jobs

@@ -92,7 +92,7 @@ func run(t *testing.T, role view.Role, logs *trace, rows ...view.Row) *view.Runt
 	if err := r.Open(t.Context(), rows); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(r.Start(t.Context()))
+	t.Cleanup(r.Start(t.Context(), nil))
 	return r
 }
 
@@ -175,7 +175,7 @@ func TestAStopSavesWhatIsStillMarked(t *testing.T) {
 		if err := r.Open(t.Context(), []view.Row{row("part", view.Part{Tables: tables})}); err != nil {
 			t.Fatal(err)
 		}
-		stop := r.Start(t.Context())
+		stop := r.Start(t.Context(), nil)
 		stop()
 		unsaved.Add("late")
 		if err := r.Close(); err != nil {

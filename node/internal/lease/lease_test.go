@@ -42,7 +42,7 @@ type world struct {
 
 func (w world) connect(name string) *process {
 	w.Helper()
-	db, err := postgres.Open(w.pg.URL(w.schema), false)
+	db, err := postgres.Open(w.pg.URL(w.schema), postgres.Options{})
 	w.must(err)
 	w.Cleanup(db.Close)
 	p := &process{db: db}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -92,21 +91,6 @@ func (b *bucket) Sequence() uint64 {
 
 func (b *bucket) SetSequence(n uint64) error {
 	return b.tx.bucket("").Put([]byte(b.path), binary.AppendUvarint(nil, n))
-}
-
-func (b *bucket) LookUp(lookups []kv.Lookup) {
-	spans := make([]*span, len(lookups))
-	for i, l := range lookups {
-		prefix := append([]byte{}, l.Prefix()...)
-		spans[i] = &span{bucket: b.id, from: prefix, until: past(prefix), most: boundedPage}
-	}
-	// In order, neighbours share pages of the index.
-	b.tx.read(slices.SortedFunc(slices.Values(spans), func(a, b *span) int { return bytes.Compare(a.from, b.from) }))
-	for i, l := range lookups {
-		c := cursor{bucket: b, page: *spans[i]}
-		for k, v := c.Next(); k != nil && l.Found(k, v); k, v = c.Next() {
-		}
-	}
 }
 
 // SeekMany finds, for each key, up to most keys that are not less and that share its first n bytes. It

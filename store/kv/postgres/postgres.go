@@ -60,21 +60,16 @@ type Options struct {
 	// not count as standbys.
 	NeverPromoted []string
 	// SameLog reports whether the holder of a lease signs the same log as the caller. If it is set,
-	// OpenWith fails when it finds that log in another schema on the user's default search path.
+	// Open fails when it finds that log in another schema on the user's default search path.
 	SameLog func(Holder) bool
 	// Logger is told of the optional changes to the schema that have failed. It may be nil.
 	Logger *slog.Logger
 }
 
-// Open is OpenWith with only the option Synchronous.
-func Open(address string, vouched bool) (*Server, error) {
-	return OpenWith(address, Options{Synchronous: vouched})
-}
-
-// OpenWith connects, and creates or upgrades the schema that the URL's search_path names, by default
+// Open connects, and creates or upgrades the schema that the URL's search_path names, by default
 // "mirnode". It refuses a connection pooler that is not in session mode. The error wraps
 // kv.ErrUnavailable if a later attempt may succeed.
-func OpenWith(address string, o Options) (*Server, error) {
+func Open(address string, o Options) (*Server, error) {
 	config, err := parse(address)
 	if err != nil {
 		return nil, err

@@ -4,10 +4,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/internal/bench"
+	"mirnode/cmd/internal/bench/copies"
 )
 
 func newCopiesCommand() *cobra.Command {
-	var options bench.CopiesOptions
+	var options copies.Options
 	cmd := &cobra.Command{
 		Use:   "copies DIR",
 		Short: "Crop, mirror and re-encode the *.jpg and *.mp4 in a folder, and count the copies that are found",

@@ -44,16 +44,6 @@ func (f *clusterFaults) Start(ctx context.Context, node int, clockOffset time.Du
 	return f.cluster.Start(ctx, node-1)
 }
 
-// Running reports whether the node's process runs.
-func (f *clusterFaults) Running(node int) bool {
-	nodes := f.cluster.State().Nodes
-	if node < 1 || node > len(nodes) {
-		return false
-	}
-	status := nodes[node-1].Status
-	return status == cluster.Running || status == cluster.Paused || status == cluster.Starting
-}
-
 // Heal restores all links.
 func (f *clusterFaults) Heal(context.Context) error { return f.cluster.Heal() }
 

@@ -188,7 +188,7 @@ func newKeyRevokeCommand() *cobra.Command {
 				return err
 			}
 			return declare(cmd, key, func(network protocol.Network) (protocol.Declaration, error) {
-				return protocol.NewKeyRevocationWith(domain, network, key)
+				return protocol.NewKeyRevocation(domain, network, key)
 			})
 		},
 	}

@@ -16,6 +16,7 @@ import (
 	"mirnode/internal/media"
 	"mirnode/internal/media/detail"
 	"mirnode/internal/media/likeness/scan"
+	"mirnode/internal/media/picture"
 	"mirnode/iscc"
 )
 
@@ -90,7 +91,8 @@ func exactCodes(t *testing.T, path string) (iscc.Code, *detail.Code) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	full, _ := media.Uncropped(t.Context(), path)
+	decoded, _ := picture.Read(t.Context(), path)
+	full := decoded.Whole
 	data, _ := detail.Encode(full)
 	code, err := detail.Parse(data)
 	if err != nil {

@@ -54,7 +54,7 @@ func TestOwnLogIsIndexedThroughPurgesRestartsAndDamage(t *testing.T) {
 
 func TestOwnLogIsIndexedOnPostgreSQL(t *testing.T) {
 	home := newNetwork(t).add("home.test")
-	server, err := postgres.Open(pgtest.StartSingle(t).URL("mir"), true)
+	server, err := postgres.Open(pgtest.StartSingle(t).URL("mir"), postgres.Options{Synchronous: true})
 	home.must(err)
 	t.Cleanup(server.Close)
 	home.shared = &store.SharedOptions{DB: func(name string) kv.Shared { return server.DB(name, 0) }}

@@ -34,7 +34,7 @@ func (e *Events) Begin(
 		return nil, err
 	}
 	isFirst := len(e.Service.Keys(issuer, domain)) == 0
-	if err := e.Service.BeginAs(ctx, issuer, domain, chosen); err != nil {
+	if err := e.Service.Begin(ctx, issuer, domain, chosen); err != nil {
 		return nil, err
 	}
 	if isFirst {

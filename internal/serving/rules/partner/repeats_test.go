@@ -21,7 +21,7 @@ func TestIdempotencyKeysSurviveRestarts(t *testing.T) {
 	t.Run("bbolt", func(t *testing.T) { testRepeats(t, store.Options{}) })
 	t.Run("PostgreSQL", func(t *testing.T) {
 		testtier.Long(t)
-		server, err := postgres.Open(pgtest.StartSingle(t).URL("repeats"), false)
+		server, err := postgres.Open(pgtest.StartSingle(t).URL("repeats"), postgres.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

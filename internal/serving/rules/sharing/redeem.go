@@ -55,7 +55,7 @@ func (e *Exchange) storeOwnEnd(
 		return nil, err
 	}
 	if offer.Home == "" {
-		return e.Accounts.AcceptWith(s, code, consent)
+		return e.Accounts.AcceptSubject(s, code, consent)
 	}
 	offer.Code = code
 	offer.Summary = consent.Summary

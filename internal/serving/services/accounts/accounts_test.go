@@ -370,7 +370,8 @@ func TestWithdrawnInvitationEndsItsLink(t *testing.T) {
 func TestSubjectsOutlastTheMasterKey(t *testing.T) {
 	n := open(t, accounts.SignupOpen)
 	code, _ := n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "s"})
-	if _, err := n.AcceptSubject(n.logsIn("anna@example.org", accounts.NewNonce(), firefox), code, false); err != nil {
+	if _, err := n.AcceptSubject(n.logsIn("anna@example.org", accounts.NewNonce(), firefox), code,
+		accounts.Consent{}); err != nil {
 		t.Fatal(err)
 	}
 	key, next := filepath.Join(n.dir, "key"), strings.Repeat("ab", 32)+"\n"

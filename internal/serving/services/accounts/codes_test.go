@@ -117,7 +117,7 @@ func TestLimitedSession(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.AcceptSubject(s, offer, true); err != nil {
+	if _, err := n.AcceptSubject(s, offer, accounts.Consent{Shared: true}); err != nil {
 		t.Errorf("sharing a history = %v, want success", err)
 	}
 	if role, err := n.RoleIn(s, team.ID); !errors.Is(err, accounts.ErrLimited) {

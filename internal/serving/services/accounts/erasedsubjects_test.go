@@ -19,7 +19,7 @@ func TestAnErasedSubjectLeavesNoLink(t *testing.T) {
 	} {
 		code, err := n.OfferSubject(accounts.Subject{Issuer: offer.domain, Domain: offer.domain, Subject: offer.subject})
 		if err == nil && offer.accepted {
-			_, err = n.AcceptSubject(anna, code, false)
+			_, err = n.AcceptSubject(anna, code, accounts.Consent{})
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -30,12 +30,6 @@ func (m *begunMove) key() []byte {
 	return slices.Concat(readOrganisationID(m.Organisation), []byte(m.Move.Issuer))
 }
 
-// ReportMove tells every owner of an organisation by mail that the session's account has moved an
-// issuer into or out of it. Use [Accounts.MoveIssuer] if a crash must not lose the mail.
-func (a *Accounts) ReportMove(s *Session, id string, move IssuerMove) error {
-	return a.MoveIssuer(s, id, move, func() error { return nil })
-}
-
 // MoveIssuer calls apply, which moves an issuer into or out of the session's organisation, and then
 // tells every owner by mail. Issuers are in another store, so the move is noted here first. After a
 // crash or a failed write, [Accounts.SettleMoves] finds that note. The errors are a refusal, those

@@ -187,7 +187,7 @@ func TestARestoreBringsBackNoCredential(t *testing.T) {
 			var links []*accounts.Subject
 			for _, subject := range []string{"unlinked", "made private", "still shared"} {
 				code, err := r.OfferSubject(accounts.Subject{Issuer: "shop", Subject: subject, Domain: subject})
-				linked, accepted := r.AcceptSubject(anna, code, true)
+				linked, accepted := r.AcceptSubject(anna, code, accounts.Consent{Shared: true})
 				r.ok(err, accepted)
 				links = append(links, linked)
 			}
@@ -198,7 +198,7 @@ func TestARestoreBringsBackNoCredential(t *testing.T) {
 
 			_, err = r.ChangeConsent(anna, links[2].ID, true, new(true))
 			r.ok(err)
-			_, err = r.ShareSubject(anna, links[1].ID, false)
+			_, err = r.ChangeConsent(anna, links[1].ID, false, nil)
 			r.ok(err, r.UnlinkSubject(anna, links[0].ID), r.RemovePasskey(anna, passkey.ID), r.EndSession(anna, stolen.ID),
 				r.EndSession(anna, byProgram.ID), r.WithdrawInvitation("withdrawn@example.org"))
 			restore(whole)

@@ -68,7 +68,7 @@ func onBothEngines(t *testing.T, stories map[string]func(*clinic)) {
 	t.Run("PostgreSQL", func(t *testing.T) {
 		pg := pgtest.StartSingle(t)
 		play(t, func(t *testing.T) (kv.DB, error) {
-			server, err := postgres.Open(pg.URL(filepath.Base(t.Name())), false)
+			server, err := postgres.Open(pg.URL(filepath.Base(t.Name())), postgres.Options{})
 			if err != nil {
 				return nil, err
 			}

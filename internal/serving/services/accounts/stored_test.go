@@ -144,7 +144,7 @@ func useSharing(n *node) {
 		_, err = n.AdoptSubject(s, accounts.Subject{ID: id, Issuer: "far shop", Subject: "far", Home: "peer.test"}, true)
 		must(err)
 	}
-	_, err = n.ShareSubject(s, "current", false)
+	_, err = n.ChangeConsent(s, "current", false, nil)
 	must(err)
 	rounded := accounts.Subject{ID: "rounded", Home: "peer.test", Summary: true, Ticket: "1.00", Code: code}
 	_, err = n.AdoptSubject(s, rounded, true)
@@ -187,7 +187,7 @@ func useAll(n *node) {
 	_, err = n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "offered"})
 	must(err)
 	code, _ := n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "linked"})
-	_, err = n.AcceptSubject(s, code, false)
+	_, err = n.AcceptSubject(s, code, accounts.Consent{})
 	must(err)
 	n.wait(25 * time.Hour)
 	_, err = n.Session(s.Token)

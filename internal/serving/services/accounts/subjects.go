@@ -54,17 +54,12 @@ func (k *keys) subjectKeys(s *Subject) [2][]byte {
 
 func (k *keys) subjectKey(issuer, name string) []byte { return keyedHash(k.subject, issuer+" "+name) }
 
-// AcceptSubject links the subject of a code to a session's account. Sharing it needs a confirmation.
-func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (*Subject, error) {
-	return a.AcceptWith(s, code, Consent{Shared: shared})
-}
-
 // Consent is what a person allows for a link. Its fields are those of [Subject].
 type Consent struct{ Shared, Summary bool }
 
-// AcceptWith links the subject of a code to a session's account, in place of any earlier link of
+// AcceptSubject links the subject of a code to a session's account, in place of any earlier link of
 // that subject. A refusal reports an invalid code, or that exact counts need a confirmation.
-func (a *Accounts) AcceptWith(s *Session, code string, c Consent) (linked *Subject, _ error) {
+func (a *Accounts) AcceptSubject(s *Session, code string, c Consent) (linked *Subject, _ error) {
 	if err := a.mayShare(s, c.Shared && !c.Summary); err != nil {
 		return nil, err
 	}
@@ -187,11 +182,6 @@ func (a *Accounts) changeSubject(s *Session, id string, change func(tx kv.Tx, ke
 		}
 		return errNoSubject
 	})
-}
-
-// ShareSubject sets Subject.Shared. Sharing exact counts needs a confirmation.
-func (a *Accounts) ShareSubject(s *Session, id string, shared bool) (*Subject, error) {
-	return a.ChangeConsent(s, id, shared, nil)
 }
 
 // ChangeConsent sets Subject.Shared, and Subject.Summary unless summary is nil. Sharing exact

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 	"mirnode/internal/testkit/testtier"
@@ -165,7 +166,7 @@ func (p *play) checkPages() {
 
 	l, err := p.live.service.Lookup(p.t.Context(), picture, client.Filter{}, "")
 	must(p.t, err)
-	badge := words.ReadBadge(l, "mirror.test", herald)
+	badge := words.In(language.English).ReadBadge(l, "mirror.test", herald)
 	text, err := json.Marshal(badge)
 	must(p.t, err)
 	if badge.Headline.String() != p.wanted[picture] || strings.Contains(string(text), "stranger") {

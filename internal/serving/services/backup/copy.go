@@ -36,7 +36,7 @@ func (p *place) connect(where string, o CopyOptions) (err error) {
 		return nil
 	}
 	options := postgres.Options{Synchronous: o.Synchronous, NeverPromoted: postgres.SplitNames(o.NeverPromoted)}
-	if p.server, err = postgres.OpenWith(where, options); err != nil {
+	if p.server, err = postgres.Open(where, options); err != nil {
 		return err
 	}
 	lease, err := p.server.Lease()
@@ -153,7 +153,7 @@ func CheckCopied(server *postgres.Server, dir string) error {
 
 // CopyOptions are the operator's word for what Copy cannot find out.
 type CopyOptions struct {
-	// Synchronous is vouched of [postgres.Open].
+	// Synchronous is that of [postgres.Options].
 	Synchronous bool
 	// NeverPromoted is that of [postgres.Options], separated by commas.
 	NeverPromoted string

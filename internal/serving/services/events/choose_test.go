@@ -39,7 +39,7 @@ func TestChooseFollowsWhatTheDomainPublishes(t *testing.T) {
 		}
 	}
 
-	if err := s.Begin(t.Context(), issuer, domain); err != nil {
+	if err := s.Begin(t.Context(), issuer, domain, events.Unchosen); err != nil {
 		t.Fatal(err)
 	}
 	old := s.Keys(issuer, domain)[0].Fingerprint

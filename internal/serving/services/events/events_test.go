@@ -76,7 +76,8 @@ func TestMasterKey(t *testing.T) {
 	if _, err := os.Stat(file); err == nil {
 		t.Error("a master key that nothing needs was made")
 	}
-	if err := errors.Join(s.Begin(t.Context(), issuer, domain), s.Use(t.Context(), issuer, domain)); err != nil {
+	if err := errors.Join(s.Begin(t.Context(), issuer, domain, events.Unchosen), s.Use(t.Context(), issuer,
+		domain)); err != nil {
 		t.Fatal(err)
 	}
 	first := sign(t, s)
@@ -120,7 +121,8 @@ func TestMasterKey(t *testing.T) {
 	_, err = s.Signer(issuer, domain)
 	wantKind(t, "without the key", err, refusal.Unavailable)
 	wantKind(t, "a try without the key", s.TryKey(), refusal.Unavailable)
-	wantKind(t, "another domain without the key", s.Begin(t.Context(), issuer, "other.example"), refusal.Unavailable)
+	wantKind(t, "another domain without the key", s.Begin(t.Context(), issuer,
+		"other.example", events.Unchosen), refusal.Unavailable)
 	if _, err := os.Stat(file); err == nil {
 		t.Fatal("a lost key was replaced")
 	}
@@ -158,8 +160,9 @@ func TestMasterKey(t *testing.T) {
 	if err := s.Withdraw(t.Context(), issuer); err != nil {
 		t.Fatal(err)
 	}
-	wantKind(t, "without the secret", s.Begin(t.Context(), issuer, domain), refusal.Unavailable)
-	if err := errors.Join(s.ImportSecret(t.Context(), issuer, domain, secret), s.Begin(t.Context(), issuer, domain)); err != nil {
+	wantKind(t, "without the secret", s.Begin(t.Context(), issuer, domain, events.Unchosen), refusal.Unavailable)
+	if err := errors.Join(s.ImportSecret(t.Context(), issuer, domain, secret), s.Begin(t.Context(), issuer, domain,
+		events.Unchosen)); err != nil {
 		t.Fatal(err)
 	}
 	if again := sign(t, s); again.Subject != first.Subject || again.KeyFingerprint == first.KeyFingerprint {
@@ -178,7 +181,7 @@ func TestBounds(t *testing.T) {
 		if i > 100 {
 			t.Fatal("no bound")
 		}
-		err = s.Begin(t.Context(), issuer, strings.Repeat("a", i+1)+".example")
+		err = s.Begin(t.Context(), issuer, strings.Repeat("a", i+1)+".example", events.Unchosen)
 	}
 	wantKind(t, "too many domains", err, refusal.Forbidden)
 	if err := s.Withdraw(t.Context(), issuer); err != nil || len(kept) != 0 {
@@ -192,5 +195,5 @@ func TestKeyOfOthers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantKind(t, "the beginning", s.Begin(t.Context(), issuer, domain), refusal.Unavailable)
+	wantKind(t, "the beginning", s.Begin(t.Context(), issuer, domain, events.Unchosen), refusal.Unavailable)
 }

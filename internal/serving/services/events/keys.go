@@ -60,11 +60,6 @@ func (s *Service) Keys(issuer, domain string) []Key {
 	return keys
 }
 
-// Begin makes a signing key for a domain of an issuer, and a subject secret, unless there are such.
-func (s *Service) Begin(ctx context.Context, issuer, domain string) error {
-	return s.BeginAs(ctx, issuer, domain, Unchosen)
-}
-
 func (s *Service) begin(kept *stored, at place) error {
 	if len(kept.Keys) > 0 {
 		return nil

@@ -30,7 +30,8 @@ func TestAfterARestoreAnEventMayHaveAnotherKeysClaim(t *testing.T) {
 	}
 	kept := state{}
 	s := start(kept)
-	if err := errors.Join(s.Begin(t.Context(), issuer, domain), s.Use(t.Context(), issuer, domain)); err != nil {
+	if err := errors.Join(s.Begin(t.Context(), issuer, domain, events.Unchosen), s.Use(t.Context(), issuer,
+		domain)); err != nil {
 		t.Fatal(err)
 	}
 	if searches(s) {

@@ -28,9 +28,9 @@ func TestARestoreBringsBackNoSigningKey(t *testing.T) {
 	}
 	kept := state{}
 	s := start(kept)
-	check(s.Begin(t.Context(), issuer, domain))
-	check(s.Begin(t.Context(), "issuer_2", domain))
-	check(s.Begin(t.Context(), "issuer_3", domain))
+	check(s.Begin(t.Context(), issuer, domain, events.Unchosen))
+	check(s.Begin(t.Context(), "issuer_2", domain, events.Unchosen))
+	check(s.Begin(t.Context(), "issuer_3", domain, events.Unchosen))
 	old := s.Keys("issuer_3", domain)[0].Fingerprint
 	check(s.Noted(t.Context(), "issuer_3", domain, map[string]bool{old: true}))
 	copied := maps.Clone(kept)

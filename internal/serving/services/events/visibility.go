@@ -53,9 +53,10 @@ func (s *Service) Domains(issuer string) []string {
 	return nil
 }
 
-// BeginAs is [Service.Begin] with a choice, which applies to the events that are sent from then on.
-// Unchosen keeps the earlier choice. The choice also outlasts [Service.Withdraw] and a change of domain.
-func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Visibility) error {
+// Begin makes a signing key for a domain of an issuer, and a subject secret, unless there are such.
+// The choice applies to the events that are sent from then on, and Unchosen keeps the earlier one. It
+// also outlasts [Service.Withdraw] and a change of domain.
+func (s *Service) Begin(ctx context.Context, issuer, domain string, chosen Visibility) error {
 	if chosen != Unchosen && chosen != Public && chosen != Private {
 		return refusal.New(refusal.Invalid, `send {"visibility":"private"} or {"visibility":"public"}`,
 			"visibility must be private or public")

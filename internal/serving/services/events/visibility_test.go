@@ -29,11 +29,11 @@ func TestPrivateEventsStayPrivateAtTheNextDomain(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, step := range steps {
-				if err := s.BeginAs(t.Context(), issuer, step.domain, step.chosen); err != nil {
+				if err := s.Begin(t.Context(), issuer, step.domain, step.chosen); err != nil {
 					t.Fatal(err)
 				}
 				if got := s.Visibility(issuer, step.domain); got != step.want {
-					t.Errorf("after BeginAs(%s, %q), Visibility = %q, want %q", step.domain, step.chosen, got, step.want)
+					t.Errorf("after Begin(%s, %q), Visibility = %q, want %q", step.domain, step.chosen, got, step.want)
 				}
 			}
 			if got := s.Visibility("issuer_2", "b.test"); got != unchosen {

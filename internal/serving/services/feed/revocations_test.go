@@ -45,8 +45,8 @@ func TestARestoreBringsBackNoWebhook(t *testing.T) {
 		return f
 	}
 	f := start()
-	removed, first := f.AddWebhook(t.Context(), "issuer_1", "https://shop.test/removed", feed.Filter{})
-	kept, second := f.AddWebhook(t.Context(), "issuer_1", "https://shop.test/kept", feed.Filter{})
+	removed, first := f.AddWebhook(t.Context(), "issuer_1", "", "https://shop.test/removed", feed.Filter{})
+	kept, second := f.AddWebhook(t.Context(), "issuer_1", "", "https://shop.test/kept", feed.Filter{})
 	check(first, second, f.Close())
 	copied, err := os.ReadFile(path)
 	f = start()

@@ -188,15 +188,10 @@ func (f *Feed) retryHooks(issuer string) {
 	}
 }
 
-// AddWebhook is [Feed.AddWebhookBy] for a webhook whose creator is not known.
-func (f *Feed) AddWebhook(ctx context.Context, issuer, address string, filter Filter) (*client.Webhook, error) {
-	return f.AddWebhookBy(ctx, issuer, "", address, filter)
-}
-
-// AddWebhookBy sends an issuer's future events to an address, once that address has answered a
+// AddWebhook sends an issuer's future events to an address, once that address has answered a
 // challenge. It records the ID of the account that creates the webhook, which may be empty. Only
 // this result contains the secret. Errors: refusal, ErrSealed, and those of the file.
-func (f *Feed) AddWebhookBy(
+func (f *Feed) AddWebhook(
 	ctx context.Context, issuer, account, address string, filter Filter,
 ) (*client.Webhook, error) {
 	if u, err := url.Parse(address); err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil ||

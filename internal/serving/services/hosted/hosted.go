@@ -129,11 +129,6 @@ const (
 	MaxKeysADay = 20
 )
 
-// DefaultRecheck is the time that earlier versions let pass between checks of a verified domain.
-//
-// Deprecated: The default is [DailyRecheck].
-const DefaultRecheck = 90 * 24 * time.Hour
-
 // Policy has the operator's rules for issuers. Zero fields mean the defaults, except the first
 // three.
 type Policy struct {

@@ -152,25 +152,6 @@ func (h *Issuers) IDs() []string {
 	return slices.Clone(h.order)
 }
 
-// Records returns the latest stored record of every issuer, except for damaged ones. Unlike
-// [Issuers.List], it does not have the directory work out each issuer's history and namesakes, which
-// is too slow for a node's start. The errors are those of the store.
-func (h *Issuers) Records(ctx context.Context) ([]*protocol.Issuer, error) {
-	ids := h.IDs()
-	records := make([]*protocol.Issuer, 0, len(ids))
-	for _, id := range ids {
-		record, _, err := h.options.Store.Issuer(ctx, id)
-		if store.RecordDamaged(err) {
-			continue // the node has to start, so that a peer can return the record
-		}
-		if err != nil {
-			return nil, fmt.Errorf("reading the issuer %s: %w", id, err)
-		}
-		records = append(records, record)
-	}
-	return records, nil
-}
-
 func (h *Issuers) describe(issuer *hostedIssuer, record *protocol.Issuer) Issuer {
 	d := issuer.document.Load()
 	p := h.planOf(d)

@@ -18,13 +18,9 @@ type partnerLists struct {
 // outdate must be called after an issuer was added, or has got a new summary.
 func (p *partnerLists) outdate() { p.current.Store(false) }
 
-// VerifiedDomains returns the domain of each VERIFIED issuer that has one, in no particular order. It
-// reads memory only.
-func (h *Issuers) VerifiedDomains() []string { return slices.Concat(h.PartnerDomains()) }
-
-// PartnerDomains is VerifiedDomains in two lists: for the issuers that the operator created, and for
-// those that people created in their accounts. A domain can be in both. Each list is in the order
-// of the issuers' IDs.
+// PartnerDomains returns the domains of the VERIFIED issuers in two lists: for the issuers that the
+// operator created, and for those that people created in their accounts. A domain can be in both.
+// Each list is in the order of the issuers' IDs. It reads memory only.
 func (h *Issuers) PartnerDomains() (created, signedUp []string) {
 	p := &h.partners
 	p.mu.Lock()

@@ -50,13 +50,6 @@ func (s *State) VouchedFor(fingerprint, domain string, at time.Time) bool {
 	return s.anchors.Vouched(domain, fingerprint, at)
 }
 
-// MayEnd reports whether a revocation by one key ends an assertion by another. It does not if a
-// domain vouches for the assertion and not for the revocation. The times are those of their logging.
-func (s *State) MayEnd(signer string, signedAt time.Time, revoker string, revokedAt time.Time) bool {
-	return s.anchors.MayEnd(
-		anchors.Signature{Key: signer, Logged: signedAt}, anchors.Signature{Key: revoker, Logged: revokedAt})
-}
-
 // HasAnchoredKey reports whether this node has ever seen a domain of the issuer publish one of its keys.
 func (s *State) HasAnchoredKey() bool { return s.anchors != nil }
 

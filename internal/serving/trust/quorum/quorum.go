@@ -77,15 +77,6 @@ func (e *Electorate) Has(node string) bool {
 // not change the result.
 func (e *Electorate) Observers() []string { return e.observers }
 
-// Owners returns a new map from each observer to its owner.
-func (e *Electorate) Owners() map[string]string {
-	owners := make(map[string]string, len(e.members))
-	for domain, m := range e.members {
-		owners[domain] = m.Owner
-	}
-	return owners
-}
-
 // Reached reports whether the nodes with these domains include a quorum.
 func (e *Electorate) Reached(nodes []string) bool {
 	last, _ := e.firstQuorum(nodes)
