@@ -3,19 +3,13 @@ package api_test
 import (
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"testing"
 )
 
-// TestEarlierAddressesOfTheManual requests every page of a release, in both of its spellings.
-func TestEarlierAddressesOfTheManual(t *testing.T) {
-	released, err := os.ReadFile("testdata/manual-3bf0a541.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestShortAddressesLeadIntoTheManual(t *testing.T) {
 	f := newFixture(t)
-	for name := range strings.FieldsSeq(string(released) + " start guides reference spec") {
+	for name := range strings.FieldsSeq("start guides reference spec accounts runbooks settings") {
 		var location string
 		for _, target := range []string{"/manual/" + name, "/manual/" + name + ".md"} {
 			moved := f.get(t, target)

@@ -4,8 +4,7 @@ package docs
 import "embed"
 
 // Pages has the manual in Markdown, with one folder for each section, and its pictures. The file
-// moved.txt lists the earlier addresses of pages, and flags.txt, which TestCommandsPage generates, has
-// the flags of every command.
+// flags.txt, which TestCommandsPage generates, has the flags of every command.
 //
-//go:embed */*.md */*.png moved.txt flags.txt
+//go:embed */*.md */*.png flags.txt
 var Pages embed.FS

@@ -23,7 +23,7 @@ type Manual struct {
 	Site
 	Chapter  *Chapter
 	Chapters []Chapter
-	// MovedTo is the chapter's current address if it was requested by an earlier name.
+	// MovedTo is the chapter's address if it was requested by a short name.
 	MovedTo string
 	// Query is a search. If it is not empty, the page shows its results instead of the chapter.
 	Query string
@@ -39,10 +39,10 @@ type Chapter struct {
 }
 
 // NewManual returns the chapter with the given name, which may end in ".md", and reports whether it
-// exists. The empty name is the index. An earlier name of a chapter also finds it.
+// exists. The empty name is the index. A short name of a chapter also finds it.
 func NewManual(site Site, name string) (Manual, bool) {
 	name = strings.TrimSuffix(name, ".md")
-	address, moved := movedChapters()[name]
+	address, moved := shortNames[name]
 	if !moved {
 		address = name
 	}
@@ -71,20 +71,13 @@ var chapters = sync.OnceValue(func() (all []Chapter) {
 // changelogFile is the one chapter that lies outside docs.
 const changelogFile = "../CHANGELOG.md"
 
-// movedChapters maps earlier names to current ones, which may end in the anchor of a heading.
-var movedChapters = sync.OnceValue(func() map[string]string {
-	list, _ := docs.Pages.ReadFile("moved.txt") // it is embedded by name
-	moved := map[string]string{}
-	for line := range strings.Lines(string(list)) {
-		if from, to, _ := strings.Cut(strings.TrimSpace(line), " "); from != "#" {
-			moved[from] = to
-		}
-	}
+// shortNames maps names that are no chapters to those that are, which may end in the anchor of a heading.
+var shortNames = map[string]string{
 	// A section without a page of its own is described in the index.
-	moved["start"], moved["guides"] = "", "#guides"
-	moved["reference"], moved["spec"] = "#reference", "#specification"
-	return moved
-})
+	"start": "", "guides": "#guides", "reference": "#reference", "spec": "#specification",
+	// Messages and the settings files on servers name these.
+	"accounts": "guides/manage-accounts", "runbooks": "guides/runbooks", "settings": "reference/settings",
+}
 
 // chapterName returns the name under which a file of docs is served. The index has the empty name,
 // and any other README.md takes the name of its folder.
