@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"mirnode/internal/base/atomicfile"
 )
 
@@ -156,11 +158,21 @@ func openFolder(dir string) (unlock func(), err error) {
 
 const lockName = "cluster.lock"
 
+// newLock returns the lock on a file, which is created if necessary. The kernel releases the lock
+// when the process ends, however it ends.
+func newLock(path string) *flock.Flock {
+	return flock.New(path, flock.SetFlag(os.O_CREATE|os.O_RDWR))
+}
+
 // lockFolder locks a folder for this process. The error names the cluster that runs on it.
 func lockFolder(dir string) (unlock func(), err error) {
-	unlock, err = lockFile(filepath.Join(dir, lockName), false)
-	if !errors.Is(err, errLocked) {
-		return unlock, err
+	lock := newLock(filepath.Join(dir, lockName))
+	locked, err := lock.TryLock()
+	if err != nil {
+		return nil, err
+	}
+	if locked {
+		return func() { _ = lock.Unlock() }, nil
 	}
 	who := "another cluster"
 	if s, err := readState(dir); err == nil {

@@ -89,11 +89,11 @@ func ReadPublished(dir string) (*Published, error) {
 // processes may call it at once: a lock file serialises them. The servers follow from the next
 // question on. An error of change is returned unchanged, and nothing is written.
 func UpdatePublished(dir string, change func(*Published) error) error {
-	unlock, err := lockFile(filepath.Join(dir, "published.lock"), true)
-	if err != nil {
+	lock := newLock(filepath.Join(dir, "published.lock"))
+	if err := lock.Lock(); err != nil {
 		return fmt.Errorf("lock the published names: %w", err)
 	}
-	defer unlock()
+	defer lock.Unlock() //nolint:errcheck // the end of the process unlocks it too
 	p, err := ReadPublished(dir)
 	if err != nil {
 		return err

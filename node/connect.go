@@ -7,13 +7,15 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"strconv"
 	"syscall"
 
-	"mirnode/internal/base/filelock"
+	"github.com/gofrs/flock"
+
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/serving/services/backup"
 	"mirnode/node/internal/lease"
@@ -84,27 +86,34 @@ func checkDatabase(db *postgres.Server, dataDir string) error {
 }
 
 // lockFolder keeps a second process out of a data folder. The two would have the same name in the
-// lease, and the same file of signed checkpoints.
-func lockFolder(dir string) (*os.File, error) {
-	folder, err := os.Open(dir)
-	if err == nil && !filelock.Take(folder) {
-		return nil, errors.Join(errors.New("another process is using it: give each process its own"), folder.Close())
+// lease, and the same file of signed checkpoints. On a file system without locks, the folder counts
+// as not in use.
+func lockFolder(dir string) (*flock.Flock, error) {
+	lock := flock.New(dir, flock.SetFlag(os.O_RDONLY))
+	locked, err := lock.TryLock()
+	if err == nil && !locked {
+		return nil, errors.New("another process is using it: give each process its own")
 	}
-	return folder, err
+	// EISDIR means that locking failed, and that flock then tried to open the folder for writing.
+	if _, unopened := errors.AsType[*fs.PathError](err); unopened && !errors.Is(err, syscall.EISDIR) {
+		return nil, err
+	}
+	return lock, nil
 }
 
 // lockName identifies the lock on a folder among all machines, which a host name and a path do not. It
 // returns "" on a system that has no ID for its running kernel.
-func lockName(folder *os.File) string {
+func lockName(folder *flock.Flock) string {
 	kernel, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
 		return ""
 	}
-	var info syscall.Stat_t
-	if syscall.Fstat(int(folder.Fd()), &info) != nil {
+	info, err := folder.Stat()
+	if err != nil {
 		return ""
 	}
-	return fmt.Sprintf("%s %d %d", bytes.TrimSpace(kernel), info.Dev, info.Ino)
+	stat := info.Sys().(*syscall.Stat_t)
+	return fmt.Sprintf("%s %d %d", bytes.TrimSpace(kernel), stat.Dev, stat.Ino)
 }
 
 // sharedSettings returns the settings in which the processes must not differ. The keys are

@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"mirnode/discovery"
-	"mirnode/internal/base/filelock"
 	"mirnode/internal/serving/logs/sole"
 	"mirnode/internal/serving/view"
 )
@@ -23,16 +24,14 @@ func (n *Node) lockSignedFile() error {
 		return nil
 	}
 	_ = os.MkdirAll(filepath.Dir(path), 0o700) // if this fails, so does the next step
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil //nolint:nilerr // the node runs without the file, and the store reports why
-	}
-	if !filelock.Take(file) {
-		filelock.Release(file)
+	lock := flock.New(path, flock.SetFlag(os.O_RDWR|os.O_CREATE))
+	// After an error the node runs without the lock. If the file cannot be opened, the store
+	// reports why.
+	if locked, err := lock.TryLock(); err == nil && !locked {
 		return fmt.Errorf("origin.signed_file: %s is locked by another process: stop that node, or give each "+
 			"process its own file. To rehearse a restore, start the copy with --inspect", path)
 	}
-	n.signedLock = file
+	n.signedLock = lock
 	return nil
 }
 

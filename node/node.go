@@ -9,7 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirnode/internal/base/filelock"
+	"github.com/gofrs/flock"
+
 	"mirnode/internal/serving/rules/problems"
 	"mirnode/node/internal/crashes"
 	"mirnode/node/internal/server"
@@ -22,8 +23,8 @@ type Node struct {
 	environment
 	listeners  server.Listeners
 	backend    backend
-	readyLock  *os.File // the ready file, once it is written
-	signedLock *os.File // see lockSignedFile
+	readyLock  *flock.Flock // the ready file, once it is written
+	signedLock *flock.Flock // see lockSignedFile
 }
 
 // environment is what stays the same for as long as a node runs.
@@ -189,7 +190,7 @@ func (n *Node) stop(ctx context.Context) error {
 // Close closes a node whose Run was not called. Run does it itself.
 func (n *Node) Close() error {
 	if n.signedLock != nil {
-		defer filelock.Release(n.signedLock)
+		defer n.signedLock.Unlock() //nolint:errcheck // the end of the process unlocks it too
 		n.signedLock = nil
 	}
 	n.listeners.Close()

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"mirnode/api"
-	"mirnode/internal/base/filelock"
 	"mirnode/internal/base/wait"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
@@ -41,7 +41,7 @@ type process struct {
 	environment
 	name        string // its host and data_dir
 	db          *postgres.Server
-	folder      *os.File // data_dir, locked
+	folder      *flock.Flock // data_dir, locked
 	lease       *lease.Keeper
 	relay       *server.Relay
 	peerChanges peerChanges
@@ -315,6 +315,6 @@ func (p *process) close() error {
 	p.replicationLoop.stop()
 	p.lease.Release()
 	p.db.Close()
-	filelock.Release(p.folder)
+	_ = p.folder.Unlock()
 	return err
 }

@@ -6,8 +6,9 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"syscall"
 	"time"
+
+	"github.com/gofrs/flock"
 
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/wait"
@@ -74,10 +75,8 @@ func (n *Node) WriteReady() error {
 	if _, err := pending.Write(append(note, '\n')); err != nil {
 		return err
 	}
-	if n.readyLock, err = pending.Open(); err != nil {
-		return err
-	}
-	_ = syscall.Flock(int(n.readyLock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) // some file systems have no locks
+	n.readyLock = flock.New(pending.Name(), flock.SetFlag(os.O_RDONLY))
+	_, _ = n.readyLock.TryLock() // some file systems have no locks
 	return pending.Commit()
 }
 
@@ -87,7 +86,7 @@ func (n *Node) RemoveReady() error {
 		return nil
 	}
 	if n.readyLock != nil {
-		defer n.readyLock.Close() //nolint:errcheck // it is only locked
+		defer n.readyLock.Unlock() //nolint:errcheck // the end of the process unlocks it too
 	}
 	if err := os.Remove(n.config.ReadyFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -100,12 +99,9 @@ func removeStaleReady(path string) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return
-	}
-	defer file.Close() //nolint:errcheck // it is only locked
-	if syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB) == nil {
+	lock := flock.New(path, flock.SetFlag(os.O_RDONLY))
+	defer lock.Unlock() //nolint:errcheck // the lock was only tried
+	if locked, _ := lock.TryRLock(); locked {
 		_ = os.Remove(path) // WriteReady reports a folder that cannot be written
 	}
 }

@@ -167,8 +167,9 @@ func (p *Pending) Write(data []byte) (int, error) {
 	return n, failure(p.path, err)
 }
 
-// Open opens the new content for reading, for example to lock the file before others can see it.
-func (p *Pending) Open() (*os.File, error) { return p.dir.OpenFile(p.unfinished, os.O_RDONLY, 0) }
+// Name returns the path of the new file until Commit, for example to lock it before others can see
+// it.
+func (p *Pending) Name() string { return p.file.Name() }
 
 // Stat describes the new file, which shows whether it has got the old one's owner and group.
 func (p *Pending) Stat() (fs.FileInfo, error) { return p.file.Stat() }

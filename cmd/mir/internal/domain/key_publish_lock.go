@@ -6,13 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"syscall"
 	"time"
 
+	"github.com/gofrs/flock"
 	"golang.org/x/sys/unix"
 
-	"mirnode/internal/base/filelock"
 	"mirnode/internal/base/wait"
 )
 
@@ -22,23 +23,27 @@ const lockPatience = 30 * time.Second
 // lockDocument keeps other commands from replacing a file until release is called, so that none loses another's key.
 func lockDocument(ctx context.Context, path string) (release func(), _ error) {
 	for end := time.Now().Add(lockPatience); ; {
-		file, err := os.Open(path)
-		if err != nil {
+		lock := flock.New(path, flock.SetFlag(os.O_RDONLY))
+		locked, err := lock.TryLock()
+		if _, unopened := errors.AsType[*fs.PathError](err); unopened {
 			return nil, err
 		}
-		if filelock.Take(file) && isStillAt(file, path) {
-			return func() { filelock.Release(file) }, nil
+		if err != nil {
+			return func() {}, nil //nolint:nilerr // the file system has no locks
 		}
-		filelock.Release(file)
+		if locked && isStillAt(lock, path) {
+			return func() { _ = lock.Unlock() }, nil
+		}
+		_ = lock.Unlock()
 		if time.Now().After(end) || !wait.For(ctx, 10*time.Millisecond) {
 			return nil, errors.New("another program has locked " + path)
 		}
 	}
 }
 
-// isStillAt reports whether no other file has taken an open file's place.
-func isStillAt(file *os.File, path string) bool {
-	opened, err := file.Stat()
+// isStillAt reports whether no other file has taken a locked file's place.
+func isStillAt(lock *flock.Flock, path string) bool {
+	opened, err := lock.Stat()
 	if err != nil {
 		return false
 	}

@@ -2,12 +2,13 @@ package node
 
 import (
 	"net/http"
+	"os"
 
+	"github.com/gofrs/flock"
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/base/filelock"
 	"mirnode/internal/serving/moderation/restore"
 	"mirnode/internal/serving/rules/problems"
 )
@@ -23,7 +24,7 @@ func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
 	if settings := cli.ConfigFile(cmd); settings != "" {
 		inspect += " --config " + cli.ShellQuote(settings)
 	}
-	if filelock.Taken(config.Origin.SignedFile) {
+	if isLocked(config.Origin.SignedFile) {
 		cli.Note(cmd, "The node is still running on its own data. To look at this copy, run: %s", inspect)
 		cli.Note(cmd, "To replace the node's data instead, stop the node and restore the backup again. That undoes "+
 			"every later change that no peer has.")
@@ -91,4 +92,13 @@ func newAcknowledgeCommand() *cobra.Command {
 	}
 	cli.AddOperatorFlag(cmd)
 	return cmd
+}
+
+// isLocked reports whether another process has locked a file. It returns false if the file cannot
+// be opened, or if its file system has no locks.
+func isLocked(path string) bool {
+	lock := flock.New(path, flock.SetFlag(os.O_RDONLY))
+	defer lock.Unlock() //nolint:errcheck // the lock was only tried
+	locked, err := lock.TryLock()
+	return err == nil && !locked
 }
