@@ -3,8 +3,9 @@ package node
 import (
 	"math"
 
+	"github.com/KimMachineGun/automemlimit/memlimit"
+
 	"mirnode/client"
-	"mirnode/internal/base/memory"
 	"mirnode/internal/base/pemfile"
 )
 
@@ -19,7 +20,7 @@ const (
 
 // describeRoom says which bounds the node has reached, and how its need for memory compares with what there is.
 func (p *parts) describeRoom(m *client.Machine) {
-	m.MemoryNeeded, m.MemoryLimit = baseMemory, memory.Limit()
+	m.MemoryNeeded, m.MemoryLimit = baseMemory, memoryLimit()
 	erasures, listed := p.erasures.Size()
 	m.MemoryNeeded += memoryPerErasure*int64(erasures) + memoryPerListedClaim*int64(listed)
 	if p.issuing.directory == nil {
@@ -28,6 +29,19 @@ func (p *parts) describeRoom(m *client.Machine) {
 	issuers, full := p.issuing.directory.Room()
 	m.FullBounds = full
 	m.MemoryNeeded += memoryPerIssuer*int64(issuers) + memoryPerAssertion*p.index.Assertions()
+}
+
+// memoryLimit returns the bytes of memory that the machine has, or that the control group may use
+// if that is less. It returns 0 if the machine does not say. Swap space does not count.
+func memoryLimit() int64 {
+	limit, err := memlimit.FromSystem()
+	if err != nil {
+		return 0
+	}
+	if group, err := memlimit.FromCgroup(); err == nil {
+		limit = min(limit, group)
+	}
+	return int64(limit)
 }
 
 // machine describes what the node depends on besides its store and peers. While the disk hangs, whatever has to be
