@@ -50,7 +50,10 @@ func Parse(data []byte, limits Limits) (Value, error) {
 	if bytes.HasPrefix(data, []byte("\xef\xbb\xbf")) {
 		return Value{}, &Error{Kind: ErrSyntax, Detail: "the document starts with a byte order mark"}
 	}
-	if start := string(data[:min(len(data), 2)]); start == "\xff\xfe" || start == "\xfe\xff" || start == "{\x00" {
+	start := string(data[:min(len(data), 2)])
+	isMarked := start == "\xff\xfe" || start == "\xfe\xff"
+	isUnmarked := len(start) == 2 && (start[0] == 0) != (start[1] == 0)
+	if isMarked || isUnmarked {
 		return Value{}, &Error{Kind: ErrSyntax, Detail: "the document is in UTF-16: save it as UTF-8"}
 	}
 	p := parsers.Get().(*parser)
