@@ -92,6 +92,8 @@ func TestRefusedSettings(t *testing.T) {
 			"line 3: a comma or a closing bracket is missing"},
 		{"a tab, in UTF-16", "\xff\xfel\x00o\x00g\x00:\x00\n\x00\t\x00l\x00:\x001\x00", "",
 			"line 2: it is indented with a tab"},
+		{"UTF-16 without a mark", "#\x00\n\x00l\x00:\x001\x00", "", "UTF-16 without a byte order mark"},
+		{"a tab, after lines that end in CR", "# ours\rlog:\r\tformat: json", "", "line 3: it is indented with a tab"},
 		{"a code page", "# K\xe4the\nlog: {}", "", "line 1: it is not UTF-8: save the file as UTF-8"},
 		{"another's home folder", "data_dir: ~root/mir", "", `line 1: data_dir: "~root/mir": write the whole path`},
 		{"another's home folder, in a variable", "", "MIR_DATA_DIR=~root",

@@ -172,6 +172,17 @@ func testSharedFolder(_ *testing.T, n *newsroom) {
 	n.run(0, "mir assert in/@Recycle --type ISSUED_BY --dry-run --json", `"kinds":{"image/jpeg":1}`)
 }
 
+// Credits that cannot be read may be somebody else's, and rules that cannot be read may forbid a
+// page.
+func testUnmarkedUTF16(_ *testing.T, n *newsroom) {
+	n.write("wide/a.jpg", photo(371, 120, ""), "wide/a.xmp", "<\x00x\x00/\x00>\x00")
+	n.run(1, "mir assert wide --type ISSUED_BY --exclude-credit Wire", "a.xmp: this is UTF-16 without a byte order mark")
+	n.wantLinks(map[string]string{photo(371, 120, ""): ""})
+	n.serve(n)
+	n.publish("/sitemap.xml", sitemapOf("/a"), "/a", story(""), "/robots.txt", "U\x00s\x00e\x00r\x00")
+	n.run(1, signSite, "/robots.txt: this is UTF-16 without a byte order mark")
+}
+
 func testFirstRunAsks(t *testing.T, n *newsroom) {
 	if runtime.GOOS != "linux" {
 		t.Skip("the flags of script are those of util-linux")

@@ -38,7 +38,7 @@ func TestArchives(t *testing.T) {
 		{"drupal", testDrupal}, {"crashes", testCrashes}, {"vault", testSmallVault}, {"credits", testCredits},
 		{"letterhead", testLetterhead}, {"choice", testOnlyOurPictures}, {"nightly", testNightlyRuns},
 		{"dates", testDates}, {"share", testSharedFolder}, {"review", testFirstRunAsks},
-		{"jobs", testParallelJobs}, {"repeat", testRepeatNamesMissingCodes},
+		{"jobs", testParallelJobs}, {"repeat", testRepeatNamesMissingCodes}, {"unmarked", testUnmarkedUTF16},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -53,7 +54,7 @@ func TestMain(m *testing.M) {
 //	alter WHAT RECEIPT NEW       alter a receipt: its entry, proof, signature or cosignature; or add the witness's cosignature of its next epoch
 //	reserve NAME…                set each variable to an address on loopback whose port is free
 //	rewrite FILE PATTERN TEXT    replace the first match of a regular expression in a file
-//	resave FORM FILE NEW         write a text in another encoding (a name of encodings) or with other line ends (CRLF)
+//	resave FORM FILE NEW         write a text in another encoding (a name of encodings) or with other line ends (CRLF, CR)
 func TestScripts(t *testing.T) {
 	testtier.Long(t)
 	t.Parallel()
@@ -235,6 +236,8 @@ func vectorVerdicts(ts *testscript.TestScript, vector string) map[string]vectorV
 
 func resaveText(ts *testscript.TestScript, neg bool, args []string) {
 	forms := encodingtest.Encodings()
+	maps.Copy(forms, encodingtest.Unmarked())
+	forms["CR"] = func(text string) []byte { return []byte(strings.ReplaceAll(text, "\n", "\r")) }
 	forms["CRLF"] = func(text string) []byte { return []byte(strings.ReplaceAll(text, "\n", "\r\n")) }
 	if neg || len(args) != 3 || forms[args[0]] == nil {
 		ts.Fatalf("usage: resave FORM FILE NEW")

@@ -126,6 +126,8 @@ func (l *layout) read(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %s", printable(path.Base(name), maxName), printable(err.Error(), maxNote))
 	case path.Base(name) == "claim.json": // its encoding may be what is tested
 		return data, nil
+	case textfile.IsUnmarkedUTF16(data):
+		return nil, fmt.Errorf("%s: %w", printable(path.Base(name), maxName), textfile.ErrNotText)
 	}
 	return textfile.Decode(data), nil
 }

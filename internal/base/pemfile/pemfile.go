@@ -119,6 +119,9 @@ func ReadBlocks(path string) ([]*pem.Block, error) {
 	if err := refuseBareKey(path, raw, string(data)); err != nil {
 		return nil, err
 	}
+	if textfile.IsUnmarkedUTF16(raw) {
+		return nil, fmt.Errorf("%s: %w", path, textfile.ErrNotText)
+	}
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte(puttyPrivateKey)) {
 		return nil, fmt.Errorf("%s is a private key in PuTTY's format: convert it with `puttygen %[1]s -O "+
 			"private-openssh -o FILE`, or with \"Export OpenSSH key\" in PuTTYgen", path)

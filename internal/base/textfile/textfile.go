@@ -1,22 +1,40 @@
-// Package textfile reads local files of text as editors and shells save them: with a byte order mark, in UTF-16,
-// or with lines that end in CR alone. It is not for secrets of which each byte counts.
+// Package textfile reads local files of text as editors and shells save them. It is not for secrets
+// of which each byte counts.
+//
+// A byte order mark chooses between UTF-8 and UTF-16, and nothing is guessed. Bytes that are not
+// valid UTF-8 stay as they are, because replacing them could make two users' IDs the same.
+//
+//	                                  Read, ReadAll     NewReader
+//	UTF-16 without a byte order mark  ErrNotText        ErrNotText
+//	lines that end in CR alone        they end in LF    ErrLoneCR
+//
+// [Decode] and [NewDecoder] refuse nothing, so their callers have to name these causes themselves.
 package textfile
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"strings"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/secret"
 )
 
 // ErrTooLarge is wrapped by the errors for inputs over their limit.
 var ErrTooLarge = secret.ErrTooLarge
+
+// ErrNotText is the error for a text that contains a NUL byte.
+var ErrNotText = errors.New("this is UTF-16 without a byte order mark, or not text at all: save it as UTF-8")
+
+// ErrLoneCR is the error for a stream whose first line ends in CR alone.
+var ErrLoneCR = errors.New("the lines of this text end in CR alone: save it with the line ends of Unix or Windows")
 
 // MaxSmall bounds a file of keys, a password or a token, in bytes.
 const MaxSmall = 1 << 20
@@ -24,14 +42,25 @@ const MaxSmall = 1 << 20
 // Read returns a file's text, at most max bytes of UTF-8, in which every line ends in LF or CR LF. It takes
 // the paths of [Open]. The errors about files are of the type *fs.PathError.
 func Read(path string, max int64) ([]byte, error) {
-	text, err := read(path, max, NewReader)
-	return WithLineFeeds(text), err
+	return read(path, max, ReadAll)
+}
+
+// ReadAll is [Read] for an input that is already open.
+func ReadAll(in io.Reader, max int64) ([]byte, error) {
+	text, err := ReadBounded(NewDecoder(in), max)
+	if err != nil {
+		return nil, err
+	}
+	if bytes.IndexByte(text, 0) >= 0 {
+		return nil, ErrNotText
+	}
+	return WithLineFeeds(text), nil
 }
 
 // ReadBytes returns at most max bytes of a file that may be binary, unchanged. Its paths and errors
 // are those of Read.
 func ReadBytes(path string, max int64) ([]byte, error) {
-	return read(path, max, func(in io.Reader) io.Reader { return in })
+	return read(path, max, ReadBounded)
 }
 
 // Open opens a file, a pipe or env:NAME as [secret.Open] does, for a caller that reads at most max bytes
@@ -40,7 +69,7 @@ func Open(path string, max int64) (io.ReadCloser, error) {
 	return secret.Open(path, 2*max+2) // UTF-16 takes twice the room, and has a byte order mark
 }
 
-func read(path string, max int64, decode func(io.Reader) io.Reader) ([]byte, error) {
+func read(path string, max int64, readAll func(io.Reader, int64) ([]byte, error)) ([]byte, error) {
 	f, err := Open(path, max)
 	if err != nil {
 		return nil, err
@@ -49,8 +78,8 @@ func read(path string, max int64, decode func(io.Reader) io.Reader) ([]byte, err
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, &fs.PathError{Op: "read", Path: path, Err: errors.New("it is a folder")}
 	}
-	text, err := ReadBounded(decode(f), max)
-	if errors.Is(err, ErrTooLarge) {
+	text, err := readAll(f, max)
+	if errors.Is(err, ErrTooLarge) || errors.Is(err, ErrNotText) {
 		err = &fs.PathError{Op: "read", Path: path, Err: err}
 	}
 	return text, err
@@ -68,45 +97,25 @@ func ReadBounded(r io.Reader, max int64) ([]byte, error) {
 	return data, nil
 }
 
-// NewReader converts text to UTF-8 without a byte order mark. UTF-16 is recognised. If the first line ends
-// in CR alone, all such line ends become LF. In any other text, a CR inside a line is part of the data.
-func NewReader(in io.Reader) io.Reader {
-	return transform.NewReader(transform.NewReader(in, textDecoder()), new(lineFeeds))
+// NewDecoder converts a stream to UTF-8 without a byte order mark, and keeps its line ends.
+func NewDecoder(in io.Reader) io.Reader {
+	return transform.NewReader(in, unicode.BOMOverride(transform.Nop))
 }
 
-// Decode converts a text in memory to UTF-8, and keeps its line ends. It may return data itself.
+// Decode converts a text in memory to UTF-8 without a byte order mark, and keeps its line ends.
 func Decode(data []byte) []byte {
-	if len(data) > 1 && data[0] != 0 && data[1] != 0 && data[0] < 0xef {
-		return data // no mark, no UTF-16
-	}
-	text, _, err := transform.Bytes(textDecoder(), data)
-	if err != nil {
-		return data // these decoders replace invalid bytes and never fail
-	}
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // these decoders never fail
 	return text
 }
 
-func textDecoder() transform.Transformer {
-	return unicode.BOMOverride(new(unmarkedText))
+// WithLineFeeds returns a text in which the lines that ended in CR alone end in LF. It keeps the
+// CRs before an LF, of which some Windows programs write two.
+func WithLineFeeds(text []byte) []byte {
+	return []byte(strings.NewReplacer("\r\r\n", "\r\r\n", "\r\n", "\r\n", "\r", "\n").Replace(string(text)))
 }
 
-// unmarkedText decodes text without a byte order mark. UTF-16 is recognised by its zero bytes:
-// these texts start with an ASCII character and contain no NUL.
-type unmarkedText struct{ transform.Transformer }
+var unmarkedUTF16 = lazyregexp.New(`^(?:[\s!-~]\x00(?:[\s!-~]\x00|$)|\x00[\s!-~](?:\x00[\s!-~]|$))`)
 
-// Reset prepares for another text.
-func (u *unmarkedText) Reset() { u.Transformer = nil }
-
-// Transform picks the encoding from the first two bytes.
-func (u *unmarkedText) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
-	if u.Transformer == nil {
-		u.Transformer = transform.Nop
-		switch {
-		case len(src) > 1 && src[0] != 0 && src[1] == 0:
-			u.Transformer = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-		case len(src) > 1 && src[0] == 0 && src[1] != 0:
-			u.Transformer = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-		}
-	}
-	return u.Transformer.Transform(dst, src, atEOF)
-}
+// IsUnmarkedUTF16 reports whether data begins like ASCII in UTF-16 without a byte order mark. Use
+// it to name that cause where the data may also be binary.
+func IsUnmarkedUTF16(data []byte) bool { return unmarkedUTF16.Match(data) }

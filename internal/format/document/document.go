@@ -64,8 +64,9 @@ var (
 	telltale = lazyregexp.New(`keyFingerprint|a2V5RmluZ2VycHJpbn|tleUZpbmdlcnByaW50|rZXlGaW5nZXJwcmlud`)
 )
 
-// Identify tells what a file is, whose text may be in UTF-8 or UTF-16. Only its size and its first
-// [HeadBytes] count, so one byte more is enough for every kind except a Proof that is too large.
+// Identify tells what a file is, whose text may be in UTF-8, or in UTF-16 with a byte order mark.
+// Only its size and its first [HeadBytes] count, so one byte more is enough for every kind except a
+// Proof that is too large.
 func Identify(file []byte) Document {
 	size := len(file)
 	decoded := string(textfile.Decode(file[:min(size, HeadBytes)]))

@@ -105,6 +105,29 @@ func TestVectors(t *testing.T) {
 	}
 }
 
+func TestLinesMayEndInCRAlone(t *testing.T) {
+	const rows = "7,2025-06-02T08:00:00Z,\"two\nlines\"\n\n8,2025-06-03T08:00:00Z,\n"
+	options := eventlist.Options{Type: "transaction.completed"}
+	lists := []string{"Orders\n\nuser,timestamp,note\n" + rows, "user,timestamp,note\n" + strings.Repeat(rows, 200)}
+	for length := 4078; length < 4084; length++ { // the names end around the end of the reader's first look
+		lists = append(lists, "user,timestamp,"+strings.Repeat("x", length)+"\n"+rows)
+	}
+	for _, list := range lists {
+		want, err := read([]byte(list), options, false)
+		if err != nil || len(want) < 2 {
+			t.Fatalf("the list %.30q gives %q, %v, want its rows", list, want, err)
+		}
+		mac := strings.ReplaceAll(list, "\n", "\r")
+		for _, saved := range []string{mac, strings.TrimSuffix(mac, "\r") + "\r\n", strings.ReplaceAll(list, "\n", "\r\n")} {
+			for _, pipe := range []bool{false, true} {
+				if got, err := read([]byte(saved), options, pipe); err != nil || !slices.Equal(got, want) {
+					t.Errorf("%.30q of %d bytes (pipe: %t) gives %.60q, %v, want %.60q", saved, len(saved), pipe, got, err, want)
+				}
+			}
+		}
+	}
+}
+
 func TestADebitNeedsNoChoice(t *testing.T) {
 	const list = `Date,Heure,Fuseau horaire,Type,État,Avant commission,De l'adresse email,Numéro de transaction,Impact sur le solde
 14/04/2026,11:00:00,CEST,Paiement sur site marchand,Terminé,"30,00",a@example.org,T1,Crédit

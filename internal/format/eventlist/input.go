@@ -44,6 +44,10 @@ type Input struct {
 	// replace it with the Err method of a context.
 	Stopped func() error
 
+	// endsAtCR is set for a table whose first line ends in CR alone, as spreadsheets on a Mac save
+	// it. In any other table, a CR inside a line is part of a cell.
+	endsAtCR bool
+
 	start []byte            // the first lines of Text
 	file  *io.SectionReader // the bytes of the input; nil if they can be read only once
 }
@@ -65,18 +69,26 @@ func NewInput(in io.Reader, file *io.SectionReader) (*Input, error) {
 		}
 		return &Input{Stopped: never, file: file}, nil
 	}
-	text := bufio.NewReader(textfile.NewReader(raw))
+	text := bufio.NewReader(textfile.NewDecoder(raw))
 	start, _ := text.Peek(startBytes) // as above
 	input := &Input{Text: text, Stopped: never, start: bytes.Clone(start), file: file}
 	if len(start) == startBytes && !input.IsJSON() { // complete the last line, which may hold the names
 		_, _ = text.Discard(startBytes) // they are in the buffer
-		rest, err := readLine(text)
+		rest, err := readToCR(text)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
 		input.start = append(input.start, rest...)
 		input.Text = io.MultiReader(bytes.NewReader(input.start), text)
 	}
+	if err := textfile.CheckFirstLine(input.start); errors.Is(err, textfile.ErrNotText) {
+		return nil, fault(ReasonEncoding, "this is UTF-16 without a byte order mark, or not text at all",
+			"Save the list in UTF-8.")
+	}
+	if input.IsJSON() {
+		input.Text = textfile.NewReader(input.Text) // it refuses lines that end in CR alone
+	}
+	input.endsAtCR = firstLineEndsInCR.Match(input.start)
 	return input, nil
 }
 
@@ -104,6 +116,8 @@ var (
 	// markup matches the beginning of XML, of a web page, or of a web page that was saved as one file.
 	markup = lazyregexp.New(
 		`(?i)^\s*(<(\?xml|!doctype|!--|html|head|meta|body|style|div|table|(ss:)?workbook)|mime-version:)`)
+	// firstLineEndsInCR matches a text whose first line ends in CR alone.
+	firstLineEndsInCR = lazyregexp.New(`^[^\r\n]*\r+(?:[^\r\n]|$)`)
 	// separatorLine matches the line with which a file tells Excel its separator.
 	separatorLine = lazyregexp.New(`^"?(?i:sep)=([[:punct:]\t])"?[,;\t]*\r*\n`)
 )

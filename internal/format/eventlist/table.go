@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/textfile"
 )
 
 // Row is a row of a table below the names of its columns.
@@ -92,13 +93,17 @@ func (r *Rules) Open(in *Input) (*Table, error) {
 
 // openText reads a text up to the names of its columns.
 func (t *Table) openText(r *Rules, in *Input) error {
-	separator, above, err := r.findNames(string(in.start))
+	start := in.start
+	if in.endsAtCR {
+		start = textfile.WithLineFeeds(start)
+	}
+	separator, above, err := r.findNames(string(start))
 	if err != nil {
 		return err
 	}
 	t.separator = separator
 	open := func(text io.Reader) (rowSource, error) {
-		rows := &textRows{in: bufio.NewReader(text), separator: separator}
+		rows := &textRows{in: bufio.NewReader(text), separator: separator, endsAtCR: in.endsAtCR}
 		for range above {
 			line, err := rows.nextLine()
 			if err != nil {

@@ -2,6 +2,7 @@ package eventlist
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 type textRows struct {
 	in        *bufio.Reader
 	separator byte
+	endsAtCR  bool // CR alone ends a line too
 	// standsAlone reports whether a line is a complete row by itself. It is nil until the columns
 	// are known.
 	standsAlone func(cells []string) bool
@@ -40,11 +42,46 @@ func readLine(in *bufio.Reader) (string, error) {
 	return string(line), err
 }
 
+// readToCR is readLine for a text in which CR alone ends a line too.
+func readToCR(in *bufio.Reader) (string, error) {
+	var line []byte
+	for len(line) <= maxRowBytes {
+		c, err := in.ReadByte()
+		if err != nil {
+			return string(line), err
+		}
+		line = append(line, c)
+		if c == '\n' || (c == '\r' && !isBeforeLF(in)) {
+			break
+		}
+	}
+	return string(line), nil
+}
+
+// isBeforeLF reports whether an LF follows, perhaps after the second CR that some Windows programs
+// write.
+func isBeforeLF(in *bufio.Reader) bool {
+	next, _ := in.Peek(2) // the next read repeats an error
+	return bytes.HasPrefix(bytes.TrimPrefix(next, []byte("\r")), []byte("\n"))
+}
+
+// readLine reads a line of the table. A line that ends in CR alone is returned with LF instead.
+func (t *textRows) readLine() (string, error) {
+	if !t.endsAtCR {
+		return readLine(t.in)
+	}
+	line, err := readToCR(t.in)
+	if text, found := strings.CutSuffix(line, "\r"); found {
+		line = text + "\n"
+	}
+	return line, err
+}
+
 // nextLine returns the next line, and io.EOF after the last one.
 func (t *textRows) nextLine() (line string, err error) {
 	if last := len(t.unread) - 1; last >= 0 {
 		line, t.unread = t.unread[last], t.unread[:last]
-	} else if line, err = readLine(t.in); err != nil && (line == "" || !errors.Is(err, io.EOF)) {
+	} else if line, err = t.readLine(); err != nil && (line == "" || !errors.Is(err, io.EOF)) {
 		return "", err
 	}
 	t.line++

@@ -97,6 +97,9 @@ func (e *element) read(decoder *xml.Decoder, room *int) error {
 // ParseList parses a sitemap or a feed that was found at base. contentType is the header's value,
 // which may name the encoding. The error is ErrNoList, or says why the XML cannot be read.
 func ParseList(document []byte, contentType string, base *url.URL) (*List, error) {
+	if textfile.IsUnmarkedUTF16(document) {
+		return nil, textfile.ErrNotText
+	}
 	document = bytes.TrimSpace(repaired(textfile.Decode(document), contentType))
 	if bytes.HasPrefix(document, []byte("http")) {
 		return parseText(string(document), base)

@@ -28,7 +28,11 @@ type robotRule struct {
 }
 
 // ParseRobots returns the rules for the program with this name in lower case, or else those for all.
-func ParseRobots(document []byte, program string) Robots {
+// The only error is textfile.ErrNotText, for a file whose rules would all be missed.
+func ParseRobots(document []byte, program string) (Robots, error) {
+	if textfile.IsUnmarkedUTF16(document) {
+		return Robots{}, textfile.ErrNotText
+	}
 	groups := map[string]*Robots{}
 	var current []*Robots
 	inRules := false
@@ -56,10 +60,10 @@ func ParseRobots(document []byte, program string) Robots {
 	}
 	for _, agent := range []string{program, "*"} {
 		if group := groups[agent]; group != nil {
-			return *group
+			return *group, nil
 		}
 	}
-	return Robots{}
+	return Robots{}, nil
 }
 
 func (r *Robots) add(name, value string) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/base/textfile"
 	"mirnode/internal/format/website"
 )
 
@@ -123,7 +124,10 @@ func TestAFeedIsReadInItsEncodingAndWithinItsLimit(t *testing.T) {
 func TestRobots(t *testing.T) {
 	const document = "User-agent: other\nDisallow: /\n\nUser-agent: *\r\nCrawl-delay: 1.5\r\nDisallow: /wp-admin/ # private\n" +
 		"Allow: /wp-admin/open\nDisallow: /*.png$\nDisallow: /caf%C3%A9\nDisallow:\nDisallow: /*%2A\nDisallow: /%7eold%2fa\n"
-	rules := website.ParseRobots([]byte(document), "mir")
+	rules, err := website.ParseRobots([]byte(document), "mir")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for path, want := range map[string]bool{
 		"/": true, "/wp-admin/x": false, "/wp-admin/open.php": true, "/a/b.png": false, "/a/b.png?w=1": true, "/café/a": false,
 		"/a*": false, "/a%2a": false, "/~old%2Fa": false, "/~old/a": true,
@@ -135,8 +139,18 @@ func TestRobots(t *testing.T) {
 	if rules.Delay != 1500*time.Millisecond {
 		t.Errorf("the delay is %v, want 1.5s", rules.Delay)
 	}
-	own := website.ParseRobots([]byte(document+"User-agent: MIR\nAllow: /\n"), "mir")
+	own, _ := website.ParseRobots([]byte(document+"User-agent: MIR\nAllow: /\n"), "mir")
 	if own.Forbidding(address(t, "https://n.test/wp-admin/x")) != "" {
 		t.Error("a group for mir does not replace the group for all")
+	}
+}
+
+func TestUTF16WithoutAMarkIsRefused(t *testing.T) {
+	wide := func(text string) []byte { return []byte(strings.Join(strings.Split(text, ""), "\x00") + "\x00") }
+	if _, err := website.ParseRobots(wide("User-agent: *\nDisallow: /\n"), "mir"); !errors.Is(err, textfile.ErrNotText) {
+		t.Errorf("ParseRobots() = %v, want ErrNotText", err)
+	}
+	if _, err := website.ParseList(wide("<urlset/>"), "", address(t, "https://n.test/")); !errors.Is(err, textfile.ErrNotText) {
+		t.Errorf("ParseList() = %v, want ErrNotText", err)
 	}
 }

@@ -141,7 +141,7 @@ func (c *Config) loadFile(path string) error {
 }
 
 func (c *Config) loadYAML(data []byte) error {
-	data, err := decodeText(data)
+	err := checkUTF8(data)
 	if err != nil {
 		return err
 	}

@@ -7,18 +7,17 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"mirnode/internal/base/textfile"
-
 	goyaml "github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/parser"
 	"go.yaml.in/yaml/v3"
+
 	"mirnode/internal/base/lazyregexp"
 )
 
-// decodeText converts a file's text to UTF-8. Some editors add a byte order mark or save UTF-16.
-func decodeText(data []byte) ([]byte, error) {
-	if data = textfile.Decode(data); utf8.Valid(data) {
-		return data, nil
+// checkUTF8 returns an error that names the first line which is not valid UTF-8.
+func checkUTF8(data []byte) error {
+	if utf8.Valid(data) {
+		return nil
 	}
 	line := 1
 	for text := range bytes.Lines(data) {
@@ -27,7 +26,7 @@ func decodeText(data []byte) ([]byte, error) {
 		}
 		line++
 	}
-	return nil, fmt.Errorf("line %d: it is not UTF-8: save the file as UTF-8", line)
+	return fmt.Errorf("line %d: it is not UTF-8: save the file as UTF-8", line)
 }
 
 // quoted has the characters that begin something other than text in YAML.

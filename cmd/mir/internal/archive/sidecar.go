@@ -3,6 +3,7 @@ package archive
 import (
 	"bytes"
 	"encoding/xml"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -109,6 +110,9 @@ func readSidecar(path string) (found []string, _ error) {
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 	content, err := io.ReadAll(io.LimitReader(file, maxSidecarBytes))
+	if textfile.IsUnmarkedUTF16(content) { // its credits would be missed
+		return nil, fmt.Errorf("%s: %w", path, textfile.ErrNotText)
+	}
 	decoder := xml.NewDecoder(bytes.NewReader(bytes.ToValidUTF8(textfile.Decode(content), []byte("\uFFFD"))))
 	decoder.Strict = false
 	decoder.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }

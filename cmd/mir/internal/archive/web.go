@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
+	"mirnode/internal/base/textfile"
 	"mirnode/internal/format/website"
 )
 
@@ -219,12 +221,16 @@ func (b *browser) checkRobots(ctx context.Context, u *url.URL) error {
 			address: "https://" + u.Host + "/robots.txt", limit: website.MaxListBytes, named: true,
 			read: func(answer *http.Response, _ *url.URL) error {
 				document, err := io.ReadAll(io.LimitReader(answer.Body, maxRobotsBytes))
-				rules = website.ParseRobots(document, robotName)
-				return err
+				var unreadable error
+				rules, unreadable = website.ParseRobots(document, robotName)
+				return cmp.Or(err, unreadable)
 			},
 		})
 		if errors.Is(err, errSiteDown) || ctx.Err() != nil {
 			return err
+		}
+		if errors.Is(err, textfile.ErrNotText) {
+			return cli.Rejected(fmt.Errorf("https://%s/robots.txt: %w", u.Host, err))
 		}
 		b.robots[u.Host] = &rules
 	}

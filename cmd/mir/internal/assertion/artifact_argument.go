@@ -154,6 +154,9 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 		a.hash = a.digest
 	case a.placeholder != "":
 		cli.Note(cmd, "warning: %s %s.", a.path, a.placeholder)
+	case errors.Is(a.digestError, errUnmarkedUTF16):
+		cli.Note(cmd, "warning: %s is in UTF-16 without a byte order mark, so the look-up is only about the "+
+			"file itself. If it contains a claim or a proof, save it as UTF-8.", a.path)
 	case a.digest != "":
 		cli.Note(cmd,
 			"%s is a text that contains a SHA-256, and the look-up is about the text. To look up the file with that "+

@@ -55,10 +55,18 @@ var (
 	digestsByDigits = map[int]string{32: "an MD5", 40: "a SHA-1", 56: "a SHA-224", 96: "a SHA-384", 128: "a SHA-512"}
 )
 
+// errUnmarkedUTF16 describes a text that cannot be searched, although it may hold a hash or a
+// claim.
+var errUnmarkedUTF16 = cli.WithHint("a text in UTF-16 without a byte order mark",
+	"If it contains a hash or a claim, save it as UTF-8. To look up the text itself, name its file.")
+
 // findDigest finds the SHA-256 of one file in a short text, as `sha256sum`, `openssl`, `certutil`,
 // `Get-FileHash` (table, list, CSV or JSON) or a signed checksum file have it. It returns "" for
 // other texts, and an error for digests from which no single SHA-256 follows.
 func findDigest(data []byte) (string, error) {
+	if textfile.IsUnmarkedUTF16(data) {
+		return "", errUnmarkedUTF16
+	}
 	mostCharacters, long := maxCharactersBeside, len(data) > maxDigestText
 	if long { // the beginning shows whether it is a list
 		mostCharacters, data = maxCharactersInLists, data[:bytes.LastIndexAny(data[:maxDigestText], "\r\n")+1]

@@ -69,7 +69,7 @@ func addedToSecret(secret []byte) string {
 		return ""
 	case strings.HasPrefix(text, `{\rtf`):
 		return "the formatting of a document (RTF) around the secret"
-	case string(textfile.Decode(secret)) != text:
+	case textfile.IsUnmarkedUTF16(secret):
 		return "a zero after each character of the secret (UTF-16)"
 	case len(strings.TrimSpace(text)) < len(text):
 		return "white space around the secret"

@@ -180,6 +180,10 @@ func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() 
 		if start, _ := raw.Peek(len(byteOrderMark)); cli.ByteOrderMark(start) != "" {
 			mark = byteOrderMark
 		}
+		if start, _ := raw.Peek(raw.Buffered()); eventlist.IsWorkbook(start) {
+			return cli.WithHint("this is a workbook or another archive, not text",
+				"Save the ID column as CSV (in UTF-8), and use that file.")
+		}
 		in = textfile.NewReader(raw)
 	}
 	lines := cli.NewLineReader(in)
@@ -200,10 +204,6 @@ func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() 
 			case asIs: // no checks
 			case last == 0:
 				first = line
-				if eventlist.IsWorkbook(line.Text) {
-					return cli.WithHint("this is a workbook or another archive, not text",
-						"Save the ID column as CSV (in UTF-8), and use that file.")
-				}
 				if i+1 < len(block) && isColumnTitle(text, string(block[i+1].Text)) {
 					return atLine(line.Number, errTable)
 				}

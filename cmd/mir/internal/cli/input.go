@@ -36,16 +36,17 @@ func ReadFile(path string, max int64) ([]byte, error) {
 
 // ReadInput reads the named file, or standard input for "-", of at most max bytes.
 func ReadInput(cmd *cobra.Command, name string, max int64) ([]byte, error) {
-	return readInput(cmd, name, max, func(in io.Reader) io.Reader { return in })
+	return readInput(cmd, name, max, textfile.ReadBounded)
 }
 
-func readInput(cmd *cobra.Command, name string, max int64, decode func(io.Reader) io.Reader) ([]byte, error) {
+func readInput(cmd *cobra.Command, name string, max int64,
+	readAll func(io.Reader, int64) ([]byte, error)) ([]byte, error) {
 	in, err := openSmall(cmd, name, max)
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close() //nolint:errcheck // a file that was only read
-	data, err := textfile.ReadBounded(decode(in), max)
+	data, err := readAll(in, max)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", InputName(name), err)
 	}
@@ -70,8 +71,7 @@ func InputName(name string) string {
 // ReadText reads a file or standard input as textfile.Read does, so it accepts all usual encodings and line
 // ends. The limit counts bytes of UTF-8. Read secrets with ReadInput: there each byte counts.
 func ReadText(cmd *cobra.Command, name string, max int64) ([]byte, error) {
-	text, err := readInput(cmd, name, max, textfile.NewReader)
-	return textfile.WithLineFeeds(text), err
+	return readInput(cmd, name, max, textfile.ReadAll)
 }
 
 // ByteOrderMark returns the encoding of a byte order mark at the beginning, "" if there is none.
@@ -157,14 +157,17 @@ func OpenInput(cmd *cobra.Command, name string) (io.ReadCloser, error) {
 }
 
 // ReadDocument reads an input that should be one claim. If it is over MaxDocumentBytes, the result
-// is too large for a claim too, or is a saved proof. Files may have any text encoding. Standard input
-// is read byte for byte, because implementations of the protocol are tested through it.
+// is too large for a claim too, or is a saved proof. A file may have a byte order mark. Standard
+// input is read byte for byte, because implementations of the protocol are tested through it.
 func ReadDocument(cmd *cobra.Command, name string) ([]byte, error) {
-	read := ReadText
-	if name == StdinName {
-		read = ReadInput
-	}
-	data, err := read(cmd, name, document.MaxProofBytes)
+	data, err := readInput(cmd, name, document.MaxProofBytes, func(in io.Reader, max int64) ([]byte, error) {
+		if name == StdinName {
+			return textfile.ReadBounded(in, max)
+		}
+		// A file that is not text gets a verdict too, in which the parser names the cause.
+		text, err := textfile.ReadBounded(textfile.NewDecoder(in), max)
+		return textfile.WithLineFeeds(text), err
+	})
 	tooLarge := len(data) > MaxDocumentBytes && document.Identify(data).Kind != document.Proof
 	if tooLarge || errors.Is(err, textfile.ErrTooLarge) {
 		return make([]byte, MaxDocumentBytes+1), nil // too large for a claim

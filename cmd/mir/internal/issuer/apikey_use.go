@@ -102,11 +102,11 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 // copy. It returns the new file; "" if there is no key to keep, or if it is the same one. A file that
 // cannot be read as a key is what the caller mends.
 func keepReplaced(file, key string) (string, error) {
-	old, err := textfile.Read(file, maxAPIKeyBytes)
+	old, err := textfile.ReadBytes(file, maxAPIKeyBytes) // a key in any encoding is worth keeping
 	if err != nil {
 		return "", nil //nolint:nilerr // no key is lost
 	}
-	if text := string(bytes.TrimSpace(old)); text == "" || text == key {
+	if text := string(bytes.TrimSpace(textfile.Decode(old))); text == "" || text == key {
 		return "", nil
 	}
 	kept := file + ".old"

@@ -17,6 +17,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/textfile"
 )
 
 const (
@@ -131,6 +132,9 @@ func decryptKey(cmd *cobra.Command, path string, block *pem.Block) (any, error) 
 		return nil, cli.WithHint(fmt.Sprintf("%s is encrypted with a method that this program does not support: %v",
 			path, err),
 			"Convert it: openssl pkcs8 -topk8 -v2 aes-256-cbc -in "+cli.ShellQuote(path)+" -out NEW")
+	}
+	if textfile.IsUnmarkedUTF16(passphrase) {
+		return nil, fmt.Errorf("--%s: %w", flagPassphraseFile, textfile.ErrNotText)
 	}
 	return nil, cli.WithHint("the passphrase does not decrypt "+path,
 		"Try again; --"+flagPassphraseFile+" reads the first line of its file unchanged.")

@@ -220,7 +220,10 @@ func openBackup(
 	case given != nil:
 		identities = []byte(given.Key.String())
 	case cli.ConfigFile(cmd) != "":
-		identities, _ = textfile.Read(recoveryPath(cli.ConfigFile(cmd)), recovery.MaxBytes) // the backup may need none
+		identities, err = textfile.Read(recoveryPath(cli.ConfigFile(cmd)), recovery.MaxBytes)
+		if errors.Is(err, textfile.ErrNotText) { // no error ends the restore, because the backup may need no key
+			cli.Note(cmd, "warning: %v", err)
+		}
 	}
 	buffered := bufio.NewReader(file)
 	start, _ := buffered.Peek(len("age-"))

@@ -112,6 +112,8 @@ func TestAFaultyLineIsNamed(t *testing.T) {
 	for text, want := range map[string]string{
 		"a.test\n\nhttps://b.test/\n":         "line 3: \"https://b.test/\" is neither",
 		"# ours\ra.test\rexample.org\r":       "line 3: a block of example.org",
+		"#\x00\n\x00a\x00.\x00b\x00":          "UTF-16 without a byte order mark",
+		"a.test\n# ours\rexample.org\n":       "line 3: a block of example.org",
 		"# ours\nexample.org\n":               "line 2: a block of example.org would cover this node's own domain",
 		"a.test " + strings.Repeat("x", 1025): "line 1: the reason",
 	} {
