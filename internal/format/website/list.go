@@ -22,8 +22,10 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/net/html"
+	"golang.org/x/net/html/charset"
 
 	"mirnode/internal/base/textfile"
 )
@@ -37,6 +39,9 @@ const MaxElements = 10_000
 
 // ErrNoList is the error for a document that is neither a sitemap nor a feed.
 var ErrNoList = errors.New("it is not a sitemap or a feed")
+
+// errPHPWarning is the error for a document that begins with <br>, as a faulty plug-in makes it do.
+var errPHPWarning = errors.New("it begins with a warning from PHP, or with other HTML, instead of XML")
 
 // List is a sitemap or a feed. All its addresses are absolute.
 type List struct {
@@ -94,19 +99,27 @@ func (e *element) read(decoder *xml.Decoder, room *int) error {
 	}
 }
 
-// ParseList parses a sitemap or a feed that was found at base. contentType is the header's value,
-// which may name the encoding. The error is ErrNoList, or says why the XML cannot be read.
-func ParseList(document []byte, contentType string, base *url.URL) (*List, error) {
+// ParseList parses a sitemap or a feed that was found at base. The error is ErrNoList, or says why
+// the document cannot be read.
+func ParseList(document []byte, base *url.URL) (*List, error) {
 	if textfile.IsUnmarkedUTF16(document) {
 		return nil, textfile.ErrNotText
 	}
-	document = bytes.TrimSpace(repaired(textfile.Decode(document), contentType))
-	if bytes.HasPrefix(document, []byte("http")) {
+	document = textfile.Decode(document)
+	if bytes.HasPrefix(bytes.TrimSpace(document), []byte("http")) {
 		return parseText(string(document), base)
 	}
 	decoder := xml.NewDecoder(bytes.NewReader(document))
 	decoder.Strict, decoder.Entity = false, xml.HTMLEntity // feeds often have a bare & or an &nbsp;
-	decoder.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
+	decoder.CharsetReader = func(label string, in io.Reader) (io.Reader, error) {
+		// A headline is signed permanently, so it must not be garbled. Valid UTF-8 stays as it is,
+		// whatever it declares. UTF-16 is already decoded, and the decoder of UTF-8 would hide a
+		// stray byte.
+		if _, name := charset.Lookup(label); utf8.Valid(document) || strings.HasPrefix(name, "utf-") {
+			return in, nil
+		}
+		return charset.NewReaderLabel(label, in)
+	}
 	list, root := new(List), ""
 	for {
 		token, err := decoder.Token()
@@ -117,6 +130,8 @@ func ParseList(document []byte, contentType string, base *url.URL) (*List, error
 		case errors.Is(err, io.EOF):
 			return list, nil
 		case !isStart:
+		case root == "" && start.Name.Local == "br":
+			return nil, errPHPWarning
 		case root == "":
 			root = start.Name.Local
 			if entryOf[root] == "" {
@@ -139,6 +154,9 @@ var entryOf = map[string]string{"sitemapindex": "sitemap", "urlset": "url", "rss
 
 // parseText parses a sitemap that has one address on each line.
 func parseText(document string, base *url.URL) (*List, error) {
+	if !utf8.ValidString(document) {
+		return nil, errors.New("it is not in UTF-8, which a sitemap in plain text has to be")
+	}
 	list := new(List)
 	for _, line := range strings.FieldsFunc(document, func(r rune) bool { return r == '\n' || r == '\r' }) {
 		switch line = strings.TrimSpace(line); {

@@ -141,6 +141,6 @@ func FuzzPagesAndLists(f *testing.F) {
 	f.Add(`<feed><entry><link href="/a"/><content type="xhtml"><p><img src="a.png"/>© Wire</p></content></entry></feed>`)
 	f.Fuzz(func(t *testing.T, content string) {
 		website.ParsePage([]byte(content), "", address(t, "https://n.test/a"), now)
-		website.ParseList([]byte(content), "", address(t, "https://n.test/a"))
+		website.ParseList([]byte(content), address(t, "https://n.test/a"))
 	})
 }

@@ -56,13 +56,10 @@ func TestLists(t *testing.T) {
 		"a mark and a blank line": {"\xef\xbb\xbf\n<?xml version=\"1.0\"?>" + plain, "/caf%C3%A9 ;"},
 		"UTF-16":                  {utf16, "/caf%C3%A9 ;"},
 		"Latin-1":                 {`<?xml version="1.0" encoding="ISO-8859-1"?>` + strings.Replace(plain, "é", "\xe9", 1), "/caf%C3%A9 ;"},
-		"control characters":      {"<rss><item><title>a\b&#8;&#x1F;\uFFFE</title><link>/a?b&#38;c</link></item></rss>", "/a?b&c ;"},
-		"a stray byte":            {"<rss><item><title>Caf\xe9</title><link>/é</link></item></rss>", "/%C3%A9 ;"},
-		"a stray less-than sign":  {"<rss><item><title>a < b, <3</title><link><![CDATA[/a<3]]></link></item></rss>", "/a%3C3 ;"},
-		"a warning from PHP":      {"<br />\n<b>Warning</b>:  Undefined in <b>a.php</b> on line <b>7</b><br />\n" + plain, "/caf%C3%A9 ;"},
+		"a wrong declaration":     {`<?xml version="1.0" encoding="ISO-8859-1"?>` + plain, "/caf%C3%A9 ;"},
 		"other schemes":           {`<urlset><url><loc>file:///photo.jpg</loc></url></urlset>`, ""},
 	} {
-		list, err := website.ParseList([]byte(c.document), "", address(t, "https://n.test/list.xml"))
+		list, err := website.ParseList([]byte(c.document), address(t, "https://n.test/list.xml"))
 		if err != nil {
 			t.Errorf("%s: ParseList() = %v, want no error", name, err)
 			continue
@@ -83,12 +80,32 @@ func TestLists(t *testing.T) {
 func TestWhatIsNoList(t *testing.T) {
 	base := address(t, "https://n.test/")
 	for _, document := range []string{"", "Not found", "<!DOCTYPE html><html><body>Hello", `{"items":[]}`} {
-		if _, err := website.ParseList([]byte(document), "", base); !errors.Is(err, website.ErrNoList) {
+		if _, err := website.ParseList([]byte(document), base); !errors.Is(err, website.ErrNoList) {
 			t.Errorf("%q gives %v, want ErrNoList", document, err)
 		}
 	}
-	if _, err := website.ParseList([]byte(`<urlset><url><loc>/a</loc></url>`), "", base); err == nil || !strings.Contains(err.Error(), "cut off") {
+	if _, err := website.ParseList([]byte(`<urlset><url><loc>/a</loc></url>`), base); err == nil || !strings.Contains(err.Error(), "cut off") {
 		t.Errorf("half a sitemap gives %v, want an error that says so", err)
+	}
+}
+
+func TestADamagedListIsRefusedWithTheCause(t *testing.T) {
+	feed := func(title string) string { return "<rss>\n<item><title>" + title + "</title></item></rss>" }
+	for document, want := range map[string]string{
+		feed("Caf\xe9"): "line 2: invalid UTF-8",
+		feed("a\b"):     "line 2: illegal character code U+0008",
+		feed("a&#x1F;"): "line 2: illegal character code U+001F",
+		feed("a < b"):   "line 2: expected element name after <",
+		`<?xml version="1.0" encoding="UTF-8"?>` + feed("Caf\xe9"):               "line 2: invalid UTF-8",
+		`<?xml version="1.0" encoding="utf8"?>` + feed("Caf\xe9"):                "line 2: invalid UTF-8",
+		`<?xml version="1.0" encoding="unknown"?>` + feed("Caf\xe9"):             `unsupported charset: "unknown"`,
+		"<br />\n<b>Warning</b>:  Undefined in <b>a.php</b><br />\n" + feed("a"): "a warning from PHP",
+		"https://n.test/caf\xe9\n":                                               "not in UTF-8",
+	} {
+		_, err := website.ParseList([]byte(document), address(t, "https://n.test/"))
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("ParseList(%q) = %v, want an error with %q", document, err, want)
+		}
 	}
 }
 
@@ -113,9 +130,10 @@ func TestAPageGivesOnlyTheMediaOfItsArticle(t *testing.T) {
 }
 
 func TestAFeedIsReadInItsEncodingAndWithinItsLimit(t *testing.T) {
-	feed := "<rss><item><link>/large</link>" + strings.Repeat("<a/>", website.MaxElements) + "</item>" +
+	feed := `<?xml version="1.0" encoding="windows-1251"?><rss><item><link>/large</link>` +
+		strings.Repeat("<a/>", website.MaxElements) + "</item>" +
 		"<item><link>/a</link><title>\xcc\xe8\xf0</title><pubDate>Thu, 14 Mar 2013 23:30:00 -0500</pubDate></item></rss>"
-	list, err := website.ParseList([]byte(feed), "text/xml; charset=windows-1251", address(t, "https://n.test/"))
+	list, err := website.ParseList([]byte(feed), address(t, "https://n.test/"))
 	if err != nil || !list.Pages[0].TooLarge || list.Pages[1].Headline != "Мир" || list.Pages[1].Published != "2013-03-14" {
 		t.Errorf("ParseList = %+v, %v, want one entry that is too large, and Мир of 2013-03-14", list, err)
 	}
@@ -150,7 +168,7 @@ func TestUTF16WithoutAMarkIsRefused(t *testing.T) {
 	if _, err := website.ParseRobots(wide("User-agent: *\nDisallow: /\n"), "mir"); !errors.Is(err, textfile.ErrNotText) {
 		t.Errorf("ParseRobots() = %v, want ErrNotText", err)
 	}
-	if _, err := website.ParseList(wide("<urlset/>"), "", address(t, "https://n.test/")); !errors.Is(err, textfile.ErrNotText) {
+	if _, err := website.ParseList(wide("<urlset/>"), address(t, "https://n.test/")); !errors.Is(err, textfile.ErrNotText) {
 		t.Errorf("ParseList() = %v, want ErrNotText", err)
 	}
 }

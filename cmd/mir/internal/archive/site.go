@@ -111,7 +111,10 @@ func (s *site) readList(ctx context.Context, of website.Entry, depth int) error 
 	if !s.isNew(of.URL) {
 		return nil
 	}
-	list, _, err := fetchDocument(ctx, s, of, website.MaxListBytes, website.ParseList)
+	parse := func(document []byte, _ string, at *url.URL) (*website.List, error) {
+		return website.ParseList(document, at)
+	}
+	list, _, err := fetchDocument(ctx, s, of, website.MaxListBytes, parse)
 	switch {
 	case err != nil && depth == 0:
 		return explainStart(of.URL, err)
