@@ -31,7 +31,7 @@ type FileStatus struct {
 	// the issuer made the assertion at an earlier home, where the codes would have to go.
 	Lacks []protocol.Kind `json:"lacks,omitempty"`
 	// Published names what readers get for that assertion: "code", "further", "detail" and the names of
-	// attachments. It is nil if Lacks is empty because of an earlier home, and at nodes before 0.7.
+	// attachments. It is nil if Lacks is empty because of an earlier home.
 	Published []string `json:"published,omitzero"`
 	// Context is the signed context of that assertion.
 	Context string `json:"context,omitzero"`

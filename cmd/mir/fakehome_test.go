@@ -101,9 +101,7 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 		"GET /assertions":         h.lookup,
 		"POST /assertions/lookup": h.batch,
 		"PATCH /assertions/{id}":  h.edit,
-		"POST /assertions/check": func(*http.Request, []byte) (int, string) { // as a home without batches answers
-			return 405, `{"error":"this route does not accept POST","hint":"use GET"}`
-		},
+		"POST /assertions/check":  checkFiles,
 		"POST /issuers/{id}/keys/challenge": func(*http.Request, []byte) (int, string) {
 			return 200, fmt.Sprintf(`{"challenge":%q,"text":"sign this instead","expiresAt":%q}`, h.challenge, fakeTime)
 		},
@@ -128,6 +126,20 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("MIR_OPERATOR", server.URL)
 	ts.Setenv("ISSUER", fakeIssuer)
 	ts.Setenv("PORT", server.URL[strings.LastIndex(server.URL, ":")+1:])
+}
+
+// checkFiles answers POST /assertions/check, and reports no published codes for any file.
+func checkFiles(_ *http.Request, body []byte) (int, string) {
+	var asked struct {
+		Files []struct {
+			Hash string `json:"hash"`
+		} `json:"files"`
+	}
+	if err := json.Unmarshal(body, &asked); err != nil {
+		return 400, `{"error":"the body is not JSON","hint":""}`
+	}
+	answer, _ := json.Marshal(asked) // strings always encode
+	return 200, string(answer)
 }
 
 // answer reads the request, checks the API key where one is needed, and writes the answer.

@@ -5,29 +5,20 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/media/attachment"
-	"mirnode/protocol"
 )
 
 // Published has the names of the records that readers get for a statement, such as "code" and "sound.0".
 type Published []string
 
-// PublishedIn returns what a home has said about a statement in its answer to POST /assertions/check. An older
-// home names only the kinds that are missing, so a series then appears under the name of its family.
+// PublishedIn returns what a home has said about a statement in its answer to POST
+// /assertions/check. It cannot add codes to a statement from an earlier home, and names nothing as
+// published or as lacking then. All families count as published in that case.
 func PublishedIn(status *client.FileStatus) Published {
-	if status.Published != nil || status.Assertion == "" {
+	isFromEarlierHome := status.Assertion != "" && status.Published == nil && len(status.Lacks) == 0
+	if !isFromEarlierHome {
 		return status.Published
 	}
-	var names Published
-	add := func(kind protocol.Kind, more ...string) {
-		if !slices.Contains(status.Lacks, kind) {
-			names = append(names, more...)
-		}
-	}
-	add(protocol.KindContentCode, string(Code))
-	add(protocol.KindFurtherCodes, string(Further))
-	add(protocol.KindDetailCode, string(Detail))
-	add(protocol.KindAttachment, string(Keypoints), string(Frames), string(Sound))
-	return names
+	return Published{string(Code), string(Further), string(Detail), string(Keypoints), string(Frames), string(Sound)}
 }
 
 func familyOf(name string) Family { return Family(attachment.Family(name)) }

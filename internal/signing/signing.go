@@ -94,7 +94,7 @@ func (p *Plan) Open(made Codes) []Family {
 // the same part twice.
 func (p *Plan) Missing(made Codes, family Family) []Record {
 	records := made[family].Records
-	// An older home does not list the parts. Those that have been sent to it no longer have their values.
+	// A family's own name stands for all of its parts. Records that were sent have lost their values.
 	if !made.IsReady(family) && slices.Contains(p.Published, string(family)) {
 		return nil
 	}

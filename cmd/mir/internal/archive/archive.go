@@ -136,7 +136,6 @@ type run struct {
 	listed   map[string]bool // the hashes about which a dry run would publish something
 	approved map[string]bool // those of them that a person has agreed to, or nil if nobody was asked
 
-	attachmentsRefused  sync.Once // gives the warning about an older home
 	recordingsMentioned sync.Once
 	genuineSuggested    sync.Once
 	namesMentioned      sync.Once

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -131,17 +130,14 @@ func CodesCommand(cmd *cobra.Command, path string, family signing.Family) string
 	return command
 }
 
-// PublishedFor asks the issuer's home what is published for an active statement. The result is empty if the
-// home is too old to say, or if there is no API key to ask with.
+// PublishedFor asks the issuer's home what is published for an active statement. The result is
+// empty if there is no API key to ask with.
 func PublishedFor(cmd *cobra.Command, node *cli.Client, s signing.Statement) (signing.Published, error) {
 	if node.APIKey == "" {
 		return nil, nil
 	}
 	statuses, err := (&home{cmd: cmd, node: node}).check(s.Type, []question{{Hash: s.Hash}})
-	switch {
-	case errors.Is(err, errNoBatches):
-		return nil, nil
-	case err != nil || statuses[0].Assertion != s.ID:
+	if err != nil || statuses[0].Assertion != s.ID {
 		return nil, err
 	}
 	return signing.PublishedIn(&statuses[0]), nil
@@ -164,7 +160,7 @@ func (r *run) sendCodes(files []*file) error {
 				return request, err
 			}
 			w.done = func(_ *client.WriteResult, err error) {
-				if err != nil && !r.isRefusedAttachment(record, err) {
+				if err != nil {
 					refused[f] = err
 				}
 			}
@@ -194,20 +190,6 @@ func (r *run) sendCodes(files []*file) error {
 		}
 	}
 	return nil
-}
-
-// isRefusedAttachment reports whether an older home has refused a record that it does not know, and says so once.
-func (r *run) isRefusedAttachment(record signing.Record, err error) bool {
-	fault, family := cli.FaultOf(err), record.Family()
-	isAttachment := family.IsDetailed() && family != signing.Detail
-	if !isAttachment || fault.Refusal == nil || fault.Refusal.Status != http.StatusBadRequest {
-		return false
-	}
-	r.attachmentsRefused.Do(func() {
-		r.report.note("warning: attachments such as keypoints are not published (%s). Older nodes do not "+
-			"accept them. Run this command again once yours is upgraded.", fault.Message)
-	})
-	return true
 }
 
 // mentionRecordings tells a signer once that --detail-code has left out a recording.

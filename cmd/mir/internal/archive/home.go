@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,25 +38,6 @@ func newHome(cmd *cobra.Command, node *cli.Client) *home {
 	return &home{cmd: cmd, node: node}
 }
 
-var errNoBatches = cli.Rejected(cli.WithHint("the issuer's home node is too old to accept batches",
-	"Ask its operator to upgrade it. Until then, name each file."))
-
-// post sends a request to one of the routes that older nodes lack.
-func post[T any](h *home, path string, body any) (*T, error) {
-	answer, _, err := cli.Send[T](h.node, http.MethodPost, path, body)
-	if err == nil {
-		return answer, nil
-	}
-	if refusal := cli.FaultOf(err).Refusal; refusal != nil && refusal.Status == http.StatusMethodNotAllowed {
-		return nil, errNoBatches
-	}
-	if fault := cli.FaultOf(err); fault.Refusal != nil && strings.Contains(fault.Message, "supersession") {
-		return nil, cli.Rejected(cli.WithHint("the issuer's home node is too old for --add-dates",
-			"Ask its operator to upgrade it."))
-	}
-	return nil, err
-}
-
 // question is a file in a request to POST /assertions/check.
 type question struct {
 	Hash  string        `json:"hash"`
@@ -68,9 +48,9 @@ type question struct {
 func (h *home) check(kind protocol.AssertionType, questions []question) (statuses []client.FileStatus, _ error) {
 	for len(questions) > 0 {
 		count := fitting(questions)
-		answer, err := post[struct {
+		answer, _, err := cli.Send[struct {
 			Files []client.FileStatus `json:"files" answer:"required"`
-		}](h, "/assertions/check", map[string]any{"type": kind, "files": questions[:count]})
+		}](h.node, http.MethodPost, "/assertions/check", map[string]any{"type": kind, "files": questions[:count]})
 		if err != nil {
 			return nil, err
 		}
@@ -180,9 +160,9 @@ func (h *home) sendOnce(writes []*write) (later []*write, busy *client.Error, st
 	for i, w := range writes {
 		requests[i] = w.request
 	}
-	answer, err := post[struct {
+	answer, _, err := cli.Send[struct {
 		Results []client.WriteResult `json:"results" answer:"required"`
-	}](h, "/assertions/batch", map[string]any{"writes": requests})
+	}](h.node, http.MethodPost, "/assertions/batch", map[string]any{"writes": requests})
 	if err != nil {
 		return nil, nil, err
 	}

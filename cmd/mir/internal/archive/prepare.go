@@ -148,7 +148,7 @@ func (r *run) settle(f *file, what kind, reason string) {
 		o.Warning = f.warning
 		r.mentionRecordings(f)
 	case signedBefore:
-		o.undated = f.status.Context != "" && r.lacksDate(f) // an older home does not give the context
+		o.undated = r.lacksDate(f)
 	case heldBack:
 		o.New = r.cache.get(heldKey(o.Hash)).Fetched == ""
 	}
