@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 
 	"mirnode/client"
 	"mirnode/internal/media/attachment"
@@ -17,8 +16,6 @@ import (
 
 // Sound is compared whenever a match has a sound code, which sends nothing. It is searched for only if
 // the reader asks for that, because its marks reveal something about what is said.
-
-var errNoSoundSearch = errors.New("this node cannot search by sound, which needs version 0.6")
 
 // soundTrack is the sound of a reader's recording. It is decoded on first use.
 type soundTrack struct {
@@ -87,9 +84,6 @@ func (f *File) searchWithSound(ctx context.Context, node Node, filter client.Fil
 		return found, err
 	}
 	heard, err := sendCodes(ctx, node, client.Codes{Sound: keypoint.FormatWords(f.sound.marks)}, filter)
-	if refusedWith(err, http.StatusBadRequest, http.StatusNotFound, http.StatusMethodNotAllowed) {
-		err = errNoSoundSearch
-	}
 	if err != nil || !f.hasPictures() {
 		return heard, err
 	}
