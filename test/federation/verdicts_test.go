@@ -1,12 +1,5 @@
 package federation_test
 
-import (
-	"io"
-	"net/http"
-
-	"mirnode/internal/testkit/bubble"
-)
-
 // explainsVerdicts checks that `mir lookup --prove` says what a verdict covers, and what to do if
 // there is none. The story is an assertion about story.txt in the first node's log.
 func (d desk) explainsVerdicts(i int, story string) {
@@ -19,12 +12,4 @@ func (d desk) explainsVerdicts(i int, story string) {
 	issuer := d.says(i, true, `issuer_[0-9a-f]{32}`, "lookup", "story.txt", "--json")
 	prove(false, "PROVED: nothing is on record from "+issuer+" as of", "other.txt", "--issuer", issuer)
 	prove(false, `(?s)NOT PROVED: .*add --network development`, "other.txt", "--network", "production")
-
-	// This is how a node of the first release answers.
-	older := bubble.NewServer(d.t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(http.StatusBadRequest)
-		_, _ = io.WriteString(w, `{"error":"unknown query parameter \"prove\"","hint":"this route knows hash, cursor"}`)
-	}))
-	prove(false, `(?s)cannot prove its answers.*Ask another node`, "other.txt", "--node", older.URL, "--network", "production")
 }

@@ -146,10 +146,6 @@ func lookupOptions(
 		if err != nil {
 			return o, cli.Unreachable(fmt.Errorf("could not ask %s which issuers are its own: %w", domain, err))
 		}
-		// An older node takes "www." literally, so it is left out unless it names an issuer of its own.
-		if !strings.Contains(strings.Join(o.Tokens, " "), protocol.VerifyPrefix) {
-			o.Filter.Domain = domain
-		}
 		o.Tokens = append(o.Tokens, tokens.Values...)
 	}
 	return o, nil
@@ -249,10 +245,6 @@ func askProved(
 		query.Set("logs", strings.Join(logs, ","))
 	}
 	answer, raw, err := cli.GetSigned[lookup](node, "/assertions?"+query.Encode())
-	if fault, ok := errors.AsType[*cli.Fault](err); ok && strings.HasPrefix(fault.Message, "unknown query parameter") {
-		err = cli.WithHint("this node cannot prove its answers, probably because it runs an older version",
-			"Ask another node with --node, or leave out --"+flagProve+".")
-	}
 	if err != nil {
 		return nil, nil, noVerdict(err)
 	}
