@@ -3,7 +3,6 @@ package issuer
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -90,9 +89,7 @@ type peerNews struct {
 
 func (n *peerNews) update(home *cli.Client) error {
 	details, _, err := cli.Get[client.CoverageDetails](home, "/coverage")
-	if statusOf(err) == http.StatusNotFound { // an older node
-		return nil
-	} else if err != nil {
+	if err != nil {
 		return err
 	}
 	n.now = details.Time
