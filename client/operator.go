@@ -51,8 +51,8 @@ type Status struct {
 
 	Coverage *CoverageDetails `json:"coverage,omitempty"` // nil for a node without a domain
 
-	// Problems lists what the operator should act on, the most urgent first. It is empty for a healthy node, and
-	// nil for a node that is older than 0.10.
+	// Problems lists what the operator should act on, the most urgent first.
+	// It is empty for a healthy node.
 	Problems []Problem `json:"problems"`
 }
 

@@ -82,7 +82,6 @@ func (p *process) serveFollowerStatus(w http.ResponseWriter, r *http.Request) {
 	case status == nil:
 		own.writeTo(w)
 	default:
-		problems.Complete(status)
 		problems.AddFollower(status, ownStatus)
 		leader.body = *bytes.NewBuffer(problems.Into(leader.body.Bytes(), status.Problems))
 		leader.writeTo(w)

@@ -94,10 +94,12 @@ func examine(cmd *cobra.Command, o statusOptions) (findings, error) {
 	if err != nil {
 		return findings{}, err
 	}
-	reported := status.Problems
-	problems.Complete(status)
+	if status.Problems == nil { // the node would pass for a healthy one
+		return findings{}, cli.WrongAnswer("it has no list of problems")
+	}
+	reported := len(status.Problems)
 	seen := lookFromOutside(cmd, status)
-	if reported == nil || len(reported) < len(status.Problems) {
+	if reported < len(status.Problems) {
 		raw = problems.Into(raw, status.Problems)
 	}
 	return findings{operator: operator, status: status, raw: raw, outside: seen}, nil

@@ -13,12 +13,13 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/node"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/internal/testkit/clustertest"
 )
 
 var now = time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
 
-// wellStatus returns the status of a node of an earlier release, which has no list of problems.
+// wellStatus returns the status of a healthy node. [status] adds the list of problems.
 func wellStatus() client.Status {
 	return client.Status{
 		Node: client.Node{Domain: new("node.test"), Network: "test", Time: now}, Ready: true, UptimeSeconds: 86400,
@@ -29,6 +30,9 @@ func wellStatus() client.Status {
 // status runs `mir status` against a node with this status, and returns its output and its exit code.
 func status(t *testing.T, s client.Status, flags ...string) (string, int) {
 	t.Helper()
+	if s.Problems == nil {
+		s.Problems = problems.Of(&s)
+	}
 	operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(s)
@@ -89,6 +93,17 @@ func TestStatusCheck(t *testing.T) {
 	}
 	if _, code := statusAt(t, "http://"+clustertest.ClosedAddress(t), "--check"); code != cli.ExitUnreachable {
 		t.Errorf("without an answer, --check exits with %d, want 3", code)
+	}
+}
+
+func TestAStatusWithoutTheListOfProblemsIsNotHealthy(t *testing.T) {
+	operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(wellStatus())
+	}))
+	defer operator.Close()
+	if output, code := statusAt(t, operator.URL, "--check"); code != cli.ExitUnreachable {
+		t.Errorf("--check prints %q and exits with %d, want 3", output, code)
 	}
 }
 

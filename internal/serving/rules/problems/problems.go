@@ -10,7 +10,7 @@
 //  3. A problem that follows from another one stays hidden until its cause has ended.
 //
 // kinds.go has the waiting times and the causes. A running node has a [Watch], which remembers since when it has
-// seen each trouble. [Of] needs no memory, and so also works for a node of an earlier release.
+// seen each trouble. [Of] needs no memory, and estimates those times from the status.
 package problems
 
 import (
@@ -106,13 +106,6 @@ func Of(status *client.Status) []client.Problem {
 		return lasted < Patience(t.Name) && !t.overdue
 	})
 	return problemsOf(withoutEffects(lasting))
-}
-
-// Complete gives the status of a node of an earlier release the list of problems that it lacks.
-func Complete(status *client.Status) {
-	if status.Problems == nil {
-		status.Problems = Of(status)
-	}
 }
 
 // Into returns the JSON of a status with another list of problems. It keeps all other members, including those that

@@ -392,10 +392,10 @@ func TestChoicesAndStrangersCauseOnlyNotes(t *testing.T) {
 
 func TestAFollowerAddsOnlyItsOwnProblems(t *testing.T) {
 	leader := changed(check("clock", false, "the clock is wrong"))
-	problems.Complete(leader)
+	leader.Problems = problems.Of(leader)
 	follower := changed(check("log", false, "the leader's log is closed"), certificate(6*day, time.Hour))
 	follower.Machine.Process = "two:/data"
-	problems.Complete(follower)
+	follower.Problems = problems.Of(follower)
 	problems.AddFollower(leader, follower)
 	if got := leader.Problems; names(got) != "clock certificate-expiring" || !strings.Contains(got[1].Message, "two:/data") {
 		t.Errorf("the problems are %v, want the leader's clock and the certificate of two:/data", got)
