@@ -57,9 +57,8 @@ func voidAWithdrawal(t *testing.T, homeIsAway bool) {
 	}.Sign(m.key.PrivateKey)
 	w.declare(oldHome, notice, err)
 	cursor = m.awaitDenial(denial, true, cursor)
-	// Released verifiers accept only the home's form of a reported revocation.
-	if v := m.proved(denial); v.Revocation != nil || (v.Reported == nil) != homeIsAway {
-		t.Errorf("the proof has the revocation %v and reports %v, want only one that the home has repeated", v.Revocation, v.Reported)
+	if v := m.proved(denial); v.Revocation != nil || v.Reported == nil {
+		t.Errorf("the proof has the revocation %v and reports %v, want only a reported one", v.Revocation, v.Reported)
 	}
 	reader := desk{w, t.TempDir()}
 	if out, err := reader.run(bystander, "proof", denial, "--out", "proof.html"); err != nil {

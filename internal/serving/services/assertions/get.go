@@ -20,9 +20,6 @@ func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller
 	if err != nil {
 		return dst, err
 	}
-	if state.Reported != nil && state.Reported.Direct {
-		state.Reported = nil // verifiers before 0.8 would reject the whole answer, and look-ups still show it
-	}
 	b, err := s.appendOne(ctx, append(dst, `{"assertion":`...), state)
 	if err != nil {
 		return dst, err
