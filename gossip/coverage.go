@@ -52,7 +52,7 @@ func (f *Federation) openCoverage() error {
 }
 
 // keepJudging judges the coverage, logs its changes, and asks about overdue logs. It saves the result
-// for the next run, and for followers of release d074ff23.
+// for the next run.
 func (f *Federation) keepJudging(ctx context.Context) {
 	var last client.Coverage // as it was saved
 	var saved time.Time

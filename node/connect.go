@@ -62,7 +62,7 @@ func openDatabase(c settings.Effective, logger *slog.Logger) (*postgres.Server, 
 	db, err := postgres.Open(c.Store.URL, postgres.Options{
 		Synchronous:   c.Store.Synchronous,
 		NeverPromoted: postgres.SplitNames(c.Store.NeverPromoted),
-		SameLog:       func(h postgres.Holder) bool { return lease.SharedBy(h).Log == c.LogOrigin().String() },
+		SameLog:       func(h postgres.Holder) bool { return lease.LogOf(h) == c.LogOrigin().String() },
 		Logger:        logger,
 	})
 	if err != nil {
@@ -117,7 +117,7 @@ func lockName(folder *flock.Flock) string {
 }
 
 // sharedSettings returns the settings in which the processes must not differ. The keys are
-// abbreviated exactly as in release d074ff23, whose processes compare them too.
+// abbreviated in a way that must not change, because processes of other releases compare them too.
 func sharedSettings(c settings.Effective, nodeKey ed25519.PrivateKey) postgres.Shared {
 	master, _ := textfile.Read(c.Accounts.KeyFile, textfile.MaxSmall) // it was validated
 	submission := c.Submission

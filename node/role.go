@@ -21,10 +21,9 @@ type role struct {
 
 	// notes is the lease's Notes from before a follower's parts were opened. Their memory is complete
 	// for as long as the lease has the same.
-	notes   string
-	taking  sync.Mutex    // held by takeIn
-	taken   atomic.Uint64 // one more than the store's Taken when takeIn last succeeded
-	unnoted atomic.Bool   // the leader writes no notes
+	notes  string
+	taking sync.Mutex    // held by takeIn
+	taken  atomic.Uint64 // one more than the store's Taken when takeIn last succeeded
 
 	ctx      context.Context // ends with close
 	cancel   context.CancelFunc
@@ -86,9 +85,6 @@ func (r *role) prepareRead() error {
 	if err := r.takeIn(); err != nil || !r.parts.sharing.follows() {
 		return err
 	}
-	if r.unnoted.Load() {
-		return errNoBulletin
-	}
 	return r.parts.answersLikeLeader()
 }
 
@@ -123,10 +119,9 @@ func (r *role) follow() error {
 	if err != nil {
 		return err
 	}
-	if current.Notes != "" && current.Notes != r.notes {
-		return store.ErrStale // a leader of release d074ff23 has changed things without a note
+	if current.Notes != r.notes {
+		return store.ErrStale // the lease was replaced, so things may have changed without a note
 	}
-	r.unnoted.Store(current.Notes == "")
 	return r.parts.runtime.Follow(r.ctx)
 }
 

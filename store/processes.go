@@ -30,8 +30,8 @@ import (
 // commit, and for readers in Refresh.
 //
 // One process, the leader, may use all of the store, and flushes the index. Followers append only claims. They can
-// read everything, as long as the leader writes the notes of package changes, which release d074ff23 did not. A
-// process opens the store again to change its role.
+// read everything, because the leader writes the notes of package changes. A process opens the
+// store again to change its role.
 type SharedOptions struct {
 	// DB returns the DB "log" or "index".
 	DB       func(name string) kv.Shared

@@ -90,7 +90,7 @@ type Leader struct {
 // NewKeeper returns a keeper that has not yet read the lease.
 func NewKeeper(db *postgres.Server, process Process, o Options) *Keeper {
 	k := &Keeper{db: db, process: process, now: o.Now, renewed: time.Now(), self: postgres.Holder{
-		Name: o.Name, Lock: o.Lock, Shared: o.Shared, Settings: sentence(o.Shared), Closed: Starting,
+		Name: o.Name, Lock: o.Lock, Shared: o.Shared, Closed: Starting,
 	}}
 	k.leader.Term, k.endTerm = context.WithCancel(context.Background())
 	return k
@@ -171,7 +171,7 @@ func (k *Keeper) read() (current postgres.Lease, renewed bool, err error) {
 // compare returns why this process must not append under another holder's lease, or "". Differing
 // settings are also an error.
 func (k *Keeper) compare(current postgres.Lease) (closed string, _ error) {
-	differ := differences(SharedBy(current.Holder), k.self.Shared)
+	differ := differences(current.Shared, k.self.Shared)
 	if differ == "" {
 		return current.Closed, nil
 	}

@@ -221,23 +221,17 @@ func deleted(w world) {
 }
 
 func otherSettings(w world) {
-	const sentence = "the log node.test/mir, node_key 5b1c, master key 271a, submission %s, store.merge_claims 1000"
 	w.join("leader")
 	follower := w.join("follower")
 	for _, test := range []struct {
-		settings, shared string
-		refused          bool
+		shared  string
+		refused bool
 	}{
-		{fmt.Sprintf(sentence, "open"), `null`, false},
-		{fmt.Sprintf(sentence, "partners"), `null`, true},
-		{"the log node.test/mir, node_key 5b1c, master key 271a and store.merge_claims 1000", `null`, false},
-		{"the log node.test/mir, node_key 5b1c, master key 271a and store.merge_claims 2000", `null`, true},
-		// The data decides if there is any, and a setting of a later version is ignored.
-		{fmt.Sprintf(sentence, "partners"), `{"log": "node.test/mir", "submission": "open", "later": "x"}`, false},
-		{fmt.Sprintf(sentence, "open"), `{"log": "node.test/mir", "submission": "partners"}`, true},
+		// A setting that only one of the two processes knows is ignored.
+		{`{"log": "node.test/mir", "submission": "open", "later": "x"}`, false},
+		{`{"log": "node.test/mir", "submission": "partners"}`, true},
 	} {
-		w.set(fmt.Sprintf(`until = until + interval '1 second', holder = '{"settings": %q, "shared": %s}'`,
-			test.settings, test.shared))
+		w.set(fmt.Sprintf(`until = until + interval '1 second', holder = '{"shared": %s}'`, test.shared))
 		follower.heard = nil
 		follower.ForgetLog()
 		err := follower.Step()

@@ -24,16 +24,17 @@ var errNoLease = errors.New("the table lease has lost its row: /manual/guides/ru
 
 // Holder is what the holder of the lease tells the other processes.
 type Holder struct {
-	Name     string `json:"name"`     // the same after a restart
-	Address  string `json:"address"`  // where they reach it
-	Settings string `json:"settings"` // Shared as a sentence, for processes of release d074ff23
-	Closed   string `json:"closed"`   // why the log takes no entries; "": it does
+	Name    string `json:"name"`    // the same after a restart
+	Address string `json:"address"` // where they reach it
+	Closed  string `json:"closed"`  // why the log takes no entries; "": it does
 	// Clock is the holder's time when it wrote this; zero if it did not say.
 	Clock time.Time `json:"clock,omitzero"`
-	// Shared is zero if the holder is a process of release d074ff23, which writes only Settings.
+	// Shared is zero in a lease that release 0.2 has left.
 	Shared Shared `json:"shared,omitzero"`
-	// Notes names an unbroken line of holders that have written all that followers need in order to answer readers. It
-	// is "" if the holder is a process of release d074ff23, which does not write that.
+	// Settings is the sentence that such a lease has instead. It is only read.
+	Settings string `json:"settings,omitzero"`
+	// Notes names an unbroken line of holders that have written all that followers need in order to
+	// answer readers. It is "" until the first of them has taken the lease.
 	Notes string `json:"notes,omitzero"`
 	// Lock identifies a lock that the holder keeps for as long as it runs. It is "" if the holder names none.
 	Lock string `json:"lock,omitzero"`
