@@ -859,9 +859,8 @@ var mentioned = ({ shown = [], related, counted = [] }) => [
   ...counted
 ];
 function vouchers({ domain, ownWord, assertion }) {
-  const { anchor, domainWhenLogged, keyStolen, keyCompromisedAt } = Object(assertion);
-  const isOwn = ownWord ?? !(keyStolen || keyCompromisedAt);
-  if (!domain || !isOwn || anchor === "home") return [];
+  const { anchor, domainWhenLogged } = Object(assertion);
+  if (!domain || ownWord === false || anchor === "home") return [];
   return domainWhenLogged?.movedTo ? [domain, domainWhenLogged.movedTo] : [domain];
 }
 async function isVouchedFor(signature, published, issuers, records) {

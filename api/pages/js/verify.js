@@ -39,9 +39,8 @@ export const mentioned = ({ shown = [], related, counted = [] }) => [
 
 /** Returns the domains that have to vouch, or none if the node itself doubts the keys. @param {Said} said */
 function vouchers({ domain, ownWord, assertion }) {
-  const { anchor, domainWhenLogged, keyStolen, keyCompromisedAt } = Object(assertion);
-  const isOwn = ownWord ?? !(keyStolen || keyCompromisedAt); // a node before version 0.6 does not say
-  if (!domain || !isOwn || anchor === "home") return [];
+  const { anchor, domainWhenLogged } = Object(assertion);
+  if (!domain || ownWord === false || anchor === "home") return [];
   return domainWhenLogged?.movedTo ? [domain, domainWhenLogged.movedTo] : [domain];
 }
 
