@@ -57,7 +57,7 @@ type KeyFacts struct {
 	// Compromises has the latest notice of each key that has reported this one as compromised.
 	Compromises []CompromiseNotice `json:"compromises,omitempty"`
 	// Thefts has the notices that give the date of the key's theft for some records, in the order of their
-	// logging. It is empty if no notice counts, and nil without notices or at nodes before version 0.9.
+	// logging. It is empty if no notice counts, and nil without notices.
 	Thefts []Theft `json:"thefts,omitzero"`
 }
 
@@ -75,10 +75,10 @@ type CompromiseNotice struct {
 	// Disowns reports that the notice counts without a link, because an older key has signed it.
 	Disowns bool `json:"disowns,omitempty"`
 	// Unmet says why a notice without a link does not count, such as [UnmetNotOlder]. It is "" if the
-	// notice is linked or disowns the key, and at nodes before version 0.8.
+	// notice is linked or disowns the key.
 	Unmet string `json:"unmet,omitempty"`
 }
 
-// Counts reports whether a node before version 0.9 flags what the key has signed since the notice's date.
-// Use [KeyFacts.Theft], which gives the verdict of any node.
+// Counts reports whether the notice flags what the key has signed, judging by the notice alone.
+// Use [KeyFacts.Theft], which gives the node's verdict.
 func (n CompromiseNotice) Counts() bool { return n.Disowns || (n.Linked && !n.SignerRevoked) }

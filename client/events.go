@@ -53,8 +53,7 @@ type EventKeys struct {
 	Domain   string     `json:"domain" answer:"required"`
 	Keys     []EventKey `json:"keys" answer:"required"` // oldest first; two while one is being replaced
 	Next     string     `json:"next"`                   // what to do next, for people
-	// Visibility is EventsPrivate or EventsPublic, and applies to future events. Older nodes leave it
-	// out, and their events are public.
+	// Visibility is EventsPrivate or EventsPublic, and applies to future events.
 	Visibility string `json:"visibility,omitempty"`
 	// Warning is set while events are public only because the issuer has not chosen.
 	Warning string `json:"warning,omitempty"`

@@ -40,10 +40,10 @@ type Theft struct {
 }
 
 // Theft returns the notice that dates the key's theft for the records of an issuer, or for claims if
-// issuerID is "". Nodes before version 0.9 do not say which notices count only for an issuer.
+// issuerID is "". Facts that were saved before version 0.9 have no Thefts, so their notices decide.
 func (f KeyFacts) Theft(issuerID string) (theft Theft, stolen bool) {
 	if f.Thefts == nil {
-		return f.theftAtOlderNode()
+		return f.theftByNotices()
 	}
 	for _, t := range slices.Backward(f.Thefts) {
 		if len(t.Issuers) == 0 || slices.Contains(t.Issuers, issuerID) {
@@ -53,7 +53,7 @@ func (f KeyFacts) Theft(issuerID string) (theft Theft, stolen bool) {
 	return Theft{}, false
 }
 
-func (f KeyFacts) theftAtOlderNode() (theft Theft, stolen bool) {
+func (f KeyFacts) theftByNotices() (theft Theft, stolen bool) {
 	for _, n := range slices.Backward(f.Compromises) {
 		if !n.Counts() {
 			continue

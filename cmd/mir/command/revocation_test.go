@@ -15,7 +15,7 @@ import (
 	"mirnode/protocol"
 )
 
-// The node here is a mock, so that it can give the answers of version 0.8 as well.
+// The node here is a mock, so that it can give any verdict.
 func TestARevocationShowsTheNodesVerdictFirst(t *testing.T) {
 	const (
 		notice   = `{"since":"2020-01-01T00:00:00Z","loggedAt":"2021-01-01T00:00:00Z","signedBy":"SIGNER"`
@@ -27,8 +27,7 @@ func TestARevocationShowsTheNodesVerdictFirst(t *testing.T) {
 	t.Chdir(t.TempDir())
 	runCommand(t, "key new --out key.pem")
 	for facts, want := range map[string]string{
-		linked:                   `cancels that notice\.`,
-		unlinked:                 `too old to say`,
+		linked:                   `is unchecked`,
 		linked + `,"thefts":[]`:  silent,
 		linked + counting + `}]`: silent,
 		linked + counting + `,"revocationCancels":"part"}]`:                         `will flag no claims`,

@@ -30,6 +30,7 @@ func TestAnAnswerShowsThatTheWriteHappened(t *testing.T) {
 		{"PATCH", "/assertions/a", edit, `{"assertion":{"id":"a","withheld":{}}}`, new(client.Written), true},
 		{"POST", stop, "", `{"issuerId":"issuer_1","domain":"a.test","keys":[]}`, new(client.EventKeys), false},
 		{"POST", stop, "", `{"issuerId":"issuer_1","domain":"a.test","keys":[{}]}`, new(client.EventKeys), true},
+		{"POST", stop, `{"visibility":"private"}`, `{"issuerId":"issuer_1","domain":"a.test","keys":[{}]}`, new(client.EventKeys), false},
 		{"POST", "/resolve", `{"subject":"ab"}`, `{"subject":"ab","tier":0}`, new(client.History), true},
 		{"POST", "/resolve", `{"subject":"ab"}`, `{"subject":"ab"}`, new(client.History), false},
 		{"POST", "/feed/test", "", `{"id":"7f3a"}`, new(client.FeedEvent), false},

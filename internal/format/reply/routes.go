@@ -71,6 +71,7 @@ var checks = []struct {
 }{
 	{"GET /claims", checkSubjects},
 	{"POST /verify", checkVerdict},
+	{"GET /domains/*/keys", checkKeyFacts},
 	{"POST /assertions/lookup", checkLookups},
 	{"POST /assertions/batch", checkWrites},
 	{"PATCH /assertions/*", checkEdit},
@@ -195,6 +196,19 @@ func checkVerdict(q *question, answer object) error {
 	return nil
 }
 
+// checkKeyFacts requires the node's verdict on each key that has compromise notices. A missing
+// verdict would look as if none of the notices counted.
+func checkKeyFacts(_ *question, answer object) error {
+	var keys []object
+	_ = json.Unmarshal(answer["keyFacts"], &keys) // the caller's type has checked the form
+	for _, facts := range keys {
+		if facts["compromises"] != nil && facts["thefts"] == nil {
+			return errors.New("it does not say which notices of a theft count")
+		}
+	}
+	return nil
+}
+
 // checkLookups checks that every file has its own answer.
 func checkLookups(q *question, answer object) error {
 	var hashes []string
@@ -258,13 +272,12 @@ func valueOf(raw json.RawMessage) (value any) {
 	return value
 }
 
-// checkStart checks that events have a key now, and the visibility that was chosen. Older nodes name none, and
-// their events are public.
+// checkStart checks that events have a key now, and the visibility that was chosen.
 func checkStart(q *question, answer object) error {
 	if valueOf(answer["keys"]) == nil {
 		return errors.New("it has no key for events")
 	}
-	return differs("visibility", cmp.Or(answer.text("visibility"), "public"), objectOf(q.body).text("visibility"))
+	return differs("visibility", answer.text("visibility"), objectOf(q.body).text("visibility"))
 }
 
 // checkPeerOrder requires the member that confirms an order about a peer. All these orders share one

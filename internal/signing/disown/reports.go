@@ -23,30 +23,20 @@ type Report struct {
 // Reports returns the notices about a key, in the order of their logging. seen says that the caller knows of
 // the key from another source than its facts, such as a record that it has signed.
 func Reports(facts client.KeyFacts, seen bool) (reports []Report) {
-	thefts := Thefts(facts)
 	general, dated := facts.Theft("")
 	for _, n := range facts.Compromises {
 		report := Report{
 			CompromiseNotice: n, dated: dated, replaced: general.LoggedAt.After(n.LoggedAt),
 			unseen: !seen && !n.Linked && !HasTrace(facts),
 		}
-		for i, theft := range thefts {
+		for i, theft := range facts.Thefts {
 			if theft.SignedBy == n.SignedBy && theft.LoggedAt.Equal(n.LoggedAt) {
-				report.Theft = &thefts[i]
+				report.Theft = &facts.Thefts[i]
 			}
 		}
 		reports = append(reports, report)
 	}
 	return reports
-}
-
-// Thefts returns the notices about a key that give a date. A node before version 0.9 leaves out those that
-// count only for an issuer.
-func Thefts(facts client.KeyFacts) []client.Theft {
-	if theft, stolen := facts.Theft(""); stolen && facts.Thefts == nil {
-		return []client.Theft{theft}
-	}
-	return facts.Thefts
 }
 
 // HasTrace reports whether a key's facts show that it exists. A notice does not, as it can name any fingerprint.

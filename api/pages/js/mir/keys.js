@@ -53,7 +53,7 @@ export function readKeys(document, usable = isKey) {
 }
 
 /**
- * theftOfClaims returns the notice that a node counts for a key's claims. Nodes before 0.9 do not name it.
+ * theftOfClaims returns the notice that a node counts for a key's claims. Proofs saved before 0.9 do not name it.
  * @param {any} facts @returns {{since: string} | undefined}
  */
 export function theftOfClaims({ thefts, compromises }) {

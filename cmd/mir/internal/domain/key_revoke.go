@@ -41,8 +41,8 @@ func reviewRevocation(cmd *cobra.Command, node *cli.Client, r *protocol.KeyRevoc
 	return nil
 }
 
-// warnOfCancelled names the notices that the node says a revocation will cancel, and those about which it
-// is too old to say. It reports whether there are any.
+// warnOfCancelled names the notices that the node says a revocation will cancel. It reports
+// whether there are any.
 func warnOfCancelled(cmd *cobra.Command, report *client.KeyReport, r *protocol.KeyRevocation) (warned bool) {
 	warn := func(stolen string, since time.Time, effect string) {
 		warned = true
@@ -55,7 +55,7 @@ func warnOfCancelled(cmd *cobra.Command, report *client.KeyReport, r *protocol.K
 			r.Domain, cli.ShellQuote(stolen), date)
 	}
 	for _, f := range report.KeyFacts {
-		for _, theft := range disown.Thefts(f) {
+		for _, theft := range f.Thefts {
 			switch {
 			case theft.SignedBy != r.Fingerprint, theft.RevocationCancels == "":
 			case theft.RevocationCancels == client.CancelsPart:
@@ -63,11 +63,6 @@ func warnOfCancelled(cmd *cobra.Command, report *client.KeyReport, r *protocol.K
 					"issuers in which a later key vouches for this one. It will flag no claims.")
 			default:
 				warn(f.Fingerprint, theft.Since, "The revocation cancels that notice.")
-			}
-		}
-		for _, n := range f.Compromises {
-			if f.Thefts == nil && n.SignedBy == r.Fingerprint && !n.Linked {
-				warn(f.Fingerprint, n.Since, "This node is too old to say whether the revocation cancels that notice.")
 			}
 		}
 	}

@@ -30,9 +30,6 @@ func (k *reportedKey) noteVouching(r disown.Report) {
 	case until.IsZero():
 		cli.Note(k.cmd, "For an issuer's assertions, it is enough that your key vouches for the stolen one. "+
 			"If `mir issuer key list` does not show that, run: %s", k.vouchCommand(r.Since))
-	case k.facts().Thefts == nil:
-		cli.Note(k.cmd, "Your key vouches for the reported one, but this node is too old to say whether it applies "+
-			"the report to your issuer's statements. Look one of them up to find out.")
 	default:
 		cli.Note(k.cmd, "Your key vouches for the reported one, but the node does not apply the report to your "+
 			"issuer's statements either. If your key has ended, vouch and report again with a working key.")

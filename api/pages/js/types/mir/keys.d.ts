@@ -18,7 +18,7 @@ export declare function verifies(raw: Bytes, text: string, signature: Bytes | nu
 /** readKeys gives the keys of a document by fingerprint. @param {string | Bytes} document */
 export declare function readKeys(document: string | Bytes, usable?: typeof isKey): Map<string, Key>;
 /**
- * theftOfClaims returns the notice that a node counts for a key's claims. Nodes before 0.9 do not name it.
+ * theftOfClaims returns the notice that a node counts for a key's claims. Proofs saved before 0.9 do not name it.
  * @param {any} facts @returns {{since: string} | undefined}
  */
 export declare function theftOfClaims({ thefts, compromises }: any): {
