@@ -7,7 +7,8 @@ import (
 	"mirnode/client"
 )
 
-// Peers recognise an older node by its 404, so a request that has not arrived must not get one.
+// Peers recognise a node without erasure requests by its 404, so a request that has not arrived
+// must not get one.
 func TestAnUnknownErasureRequest(t *testing.T) {
 	f := newFixture(t)
 	target := "/erasures/erasure_" + strings.Repeat("0", 64)

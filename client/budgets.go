@@ -47,6 +47,6 @@ type StorageUser struct {
 	// Reads is set for the budget for reads, which is separate from that for records. Domain then begins
 	// with "*." for a domain's subdomains.
 	Reads bool `json:"reads,omitzero"`
-	// Limit is the daily budget that applies, in bytes. It is 0 if there is none, or the node is older than 0.7.
+	// Limit is the daily budget that applies, in bytes. It is 0 if there is none.
 	Limit int64 `json:"limitBytes,omitzero"`
 }

@@ -29,8 +29,8 @@ type Change struct {
 }
 
 // Changes returns the changes after a cursor. The cursor "" begins with the oldest one, and "now"
-// returns only the cursor for future changes. Older nodes do not have the route. Status 400 means that
-// the cursor is another node's, or is newer than a backup that was restored: begin again with "".
+// returns only the cursor for future changes. Status 400 means that the cursor is
+// another node's, or is newer than a backup that was restored: begin again with "".
 func (c *Client) Changes(ctx context.Context, cursor string) (*Changes, error) {
 	return get[Changes](ctx, c, "/assertions/changes", query("cursor", cursor))
 }

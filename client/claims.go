@@ -64,7 +64,7 @@ type StoredClaim struct {
 	Positions          []LogPosition `json:"places"` // one for each node that took the claim from a client
 	Fresh              *Fresh        `json:"fresh,omitempty"`
 	// LoggedAt is when the claim was first logged anywhere: the earliest time of its positions, unless
-	// a log is known to have backdated its entry. Older nodes leave out LoggedAt and Key.
+	// a log is known to have backdated its entry.
 	LoggedAt time.Time `json:"loggedAt,omitzero"`
 	Key      *ClaimKey `json:"key,omitempty"`
 	// Fetched is set if a partial node does not hold the claim and got it from a peer.

@@ -29,8 +29,8 @@ const ReasonDamaged = "damaged"
 const ReasonCatchingUp = "catching-up"
 
 // Coverage says which part of the federation an answer draws on. It is the node's own unsigned
-// statement. Older nodes send none. In answers about claims, a node without a domain or peers sends it
-// only for [ReasonDamaged].
+// statement. In answers about claims, a node without a domain or peers sends it only for
+// [ReasonDamaged].
 //
 // A log counts if it is the node's own, or if a chain of operators who name each other as peers
 // leads to it. The logs of other nodes are searched too, but their silence does not change State.
@@ -47,7 +47,7 @@ type Coverage struct {
 	// node does not. Unless it is zero, an empty answer does not mean that nobody has said anything.
 	Lacking int `json:"lacking,omitzero"`
 	// Reasons say why State is [CoveragePartial], with constants such as [ReasonFork], in alphabetical
-	// order. Older nodes give none.
+	// order.
 	Reasons []string `json:"reasons,omitempty"`
 	// StaleHomes are the home nodes of issuers in this answer whose logs are silent, ended or set aside. The
 	// node may not know of these issuers' latest revocations.

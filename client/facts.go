@@ -5,7 +5,7 @@ import (
 )
 
 // This file has the facts that answers state about an issuer's identity and authority. A node states
-// them without judging; older nodes leave them out.
+// them without judging.
 
 // Namesakes lists the other domain-verified issuers that a reader could take for an issuer.
 type Namesakes struct {

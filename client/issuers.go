@@ -26,7 +26,7 @@ type Issuer struct {
 	HasAnchoredKey bool       `json:"hasAnchoredKey,omitzero"`
 	Namesakes      *Namesakes `json:"namesakes,omitzero"` // nil if there are none
 	// AnchorsUnchecked means that the answering node has had no room to remember which keys the issuer's domain
-	// publishes. The anchor "home" then says nothing about that domain. Older nodes never set it.
+	// publishes. The anchor "home" then says nothing about that domain.
 	AnchorsUnchecked bool `json:"anchorsUnchecked,omitzero"`
 
 	// FormerNames has the latest three earlier names, newest first. MoreNames means that there are, or

@@ -31,7 +31,7 @@ const (
 // set.
 const FlagLoggedAfterKeyEnded = "logged-after-key-ended"
 
-// ClaimKey is what a node knows now about the key that signed a claim. Older nodes leave it out.
+// ClaimKey is what a node knows now about the key that signed a claim.
 type ClaimKey struct {
 	Status string `json:"status"` // such as [KeyPublished]
 	// Since is when the key was first found to be gone, or when its revocation was first logged.

@@ -46,8 +46,8 @@ func (l *Log) CosignedCheckpoint(ctx context.Context) ([]byte, error) {
 }
 
 // WitnessedCheckpoint returns the newest checkpoint that independent witnesses have cosigned. Check
-// it with a [translog.Policy]. The status of the error is 404 if there is none, and 400 if the node
-// is too old to have witnesses.
+// it with a [translog.Policy]. The status of the error is 404 if there is none. A node that
+// does not support witnesses may answer 400 instead.
 func (l *Log) WitnessedCheckpoint(ctx context.Context) ([]byte, error) {
 	return l.read(ctx, "checkpoint", query("witnessed", "true"), translog.MaxNoteBytes)
 }

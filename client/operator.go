@@ -89,7 +89,7 @@ type Machine struct {
 	DiskFree        uint64    `json:"diskFreeBytes"`       // where the data is
 	DiskBytes       uint64    `json:"diskBytes"`
 	CertificateEnds time.Time `json:"certificateEnds,omitzero"` // zero: it has none
-	// CertificateStarts is when the certificate became valid. Nodes before 0.6 leave it zero.
+	// CertificateStarts is when the certificate became valid.
 	CertificateStarts time.Time `json:"certificateStarts,omitzero"`
 
 	// Database is set if the data is in PostgreSQL, whose backups the node knows nothing of. Process is then the host
@@ -109,7 +109,7 @@ type Machine struct {
 	// CertificateFileError is why the node could not load tls.cert and tls.key again, or "".
 	CertificateFileError string `json:"certificateFileError,omitzero"`
 
-	// Address is nil for a node without a domain, for a copy of a node, and for a node of an earlier release.
+	// Address is nil for a node without a domain, and for a copy of a node.
 	Address *OwnAddress `json:"address,omitzero"`
 	// DomainError is why a resolver that works for other names gives no answer for the node's own domain, or "".
 	DomainError string `json:"domainError,omitzero"`

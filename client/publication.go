@@ -28,7 +28,7 @@ type Publication struct {
 }
 
 // Publication waits until another node has everything that this node has logged so far, for at most
-// eight seconds. Call it after a write. A node without a domain answers 404, as do nodes before 0.6.
+// eight seconds. Call it after a write. A node without a domain answers 404.
 func (c *Client) Publication(ctx context.Context) (*Publication, error) {
 	return get[Publication](ctx, c, "/log/publication", nil)
 }

@@ -63,8 +63,7 @@ func (h keyHistory) observe(domain string, key ed25519.PublicKey, observer strin
 	return json.NewEncoder(file).Encode(map[string]any{"log": observer + "/mir-dev", "index": 7, "observation": document})
 }
 
-// serve returns pages of two. For the domain old.example.com it answers like an old node without a
-// history.
+// serve returns pages of two. For the domain old.example.com it leaves out the history.
 func (h keyHistory) serve(w http.ResponseWriter, r *http.Request) {
 	domain := r.PathValue("domain")
 	if domain == "old.example.com" {

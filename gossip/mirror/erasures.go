@@ -19,7 +19,7 @@ import (
 type ErasureRequests interface {
 	// Erased returns the erasure of a claim that a request in force covers, or nil.
 	Erased(claim *protocol.Claim) *store.ErasedError
-	// Repeats reports whether a notice only repeats a request for the sake of older nodes.
+	// Repeats reports whether a notice only repeats a request for nodes that do not support requests.
 	Repeats(notice *protocol.Erasure) bool
 	// Stored is told of each claim once it is stored, because another log may have brought its
 	// request in the meantime. It must not block.

@@ -93,12 +93,12 @@ func testCommands(t *testing.T, s *shop) {
 		{command: "claim get STORED", faults: "prefix", code: 3, want: "the URL of a node?"},
 		{
 			command: "key revoke DOMAIN --key IN/stolen.pem --network development --yes", faults: "prefix",
-			code: 3, want: "the URL of a node?", not: "too old",
+			code: 3, want: "the URL of a node?", not: "does not accept",
 		},
 		// The node is there, and lacks only this route.
 		{
 			command: "key revoke DOMAIN --key IN/stolen.pem --network development --yes",
-			faults:  "prefix~declarations", code: 1, want: "too old",
+			faults:  "prefix~declarations", code: 1, want: "does not accept",
 		},
 		{command: "admin erase ERASED --reason x", faults: "object null " + otherID, code: 3, not: ": erased"},
 		{command: "admin forget DOMAIN", faults: "object", code: 3, not: ": forgotten"},

@@ -332,7 +332,7 @@ func (m *moving) revokeKeyElsewhere() {
 	_, err := m.old.home.Assert(m.t.Context(), m.old.assertion(m.stolen, "more", protocol.IssuedBy, ""))
 	m.refused("an assertion by the revoked key", err, "revoked")
 	m.refused("a revocation by the revoked key", m.revoke(m.old, m.old, m.stolen, m.ids["kept"]), "is revoked")
-	m.awaitIssuer(m.old.id, "the home has told older nodes", func(r *client.IssuerRecord) bool {
+	m.awaitIssuer(m.old.id, "the home has updated the issuer's record", func(r *client.IssuerRecord) bool {
 		return strings.Contains(r.Record, "compromisedAt")
 	})
 	if v := m.proved(m.ids["by the thief"]); !v.Compromised {

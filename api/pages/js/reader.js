@@ -77,9 +77,9 @@ async function askAt(node, hash, question, language) {
   const query = queryOf(question, null, language);
   const reply = await node.request(body ? "POST" : "GET", `/a/${hash}/answer${query}`, body);
   if (reply?.answer?.artifactHash !== hash) throw new Error("the node's answer is not about this file");
-  // A node before version 0.6 would take the outcome for one frame to be about the whole file.
+  // A node that ignores `extent` would take the outcome for one frame to be about the whole file.
   if (question.extent && !reply.answer.extent) reply.comparables = [];
-  // A node before version 0.9 would call a file with hidden material a copy.
+  // A node that ignores `extras` would call a file with hidden material a copy.
   if (question.extras?.includes("hidden") && !reply.answer.extras) reply.comparables = [];
   return /** @type {{answer: Result, candidates: {id: string}[], codeRecords?: Record<string, string[]>}} */ (reply);
 }

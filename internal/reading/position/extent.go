@@ -10,8 +10,8 @@ import (
 
 // This file keeps a match from claiming more of the reader's file than was compared.
 
-// IsVideo reports whether the file of a match is a video. Older nodes do not say what matched, but the
-// header of a Video-Code begins with "EM" in base32.
+// IsVideo reports whether the file of a match is a video. A match of whole files does not say
+// so, but the header of a Video-Code begins with "EM" in base32.
 func IsVideo(similar *client.Similar, m *client.Match) bool {
 	if m.Matched == client.MatchedSound {
 		return !IsSound(m)

@@ -119,9 +119,9 @@ func TestACopyDoesNotDifferWhileItsDomainHasUncomparedPictures(t *testing.T) {
 		similar client.Similar
 		differs bool
 	}{
-		"the domain has more":           {client.Similar{Matches: differing(3), More: 33, Keypoints: 128}, false},
-		"only others have more":         {client.Similar{Matches: differing(0), More: 33, Keypoints: 128}, true},
-		"an older node has left it out": {client.Similar{Matches: differing(0), More: 1}, false},
+		"the domain has more":        {client.Similar{Matches: differing(3), More: 33, Keypoints: 128}, false},
+		"only others have more":      {client.Similar{Matches: differing(0), More: 33, Keypoints: 128}, true},
+		"a search without keypoints": {client.Similar{Matches: differing(0), More: 1}, false},
 	} {
 		test.similar.Code = "ISCC:EE"
 		r, _ := words.ReadSimilar(&client.Lookup{}, &test.similar, "node.example")

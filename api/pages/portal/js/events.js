@@ -62,7 +62,7 @@ async function erase(asked) {
     /** @type {Progress[]} */
     const nodes = [status, ...(status.peers ?? [])];
     element("#erased").replaceChildren(...nodes.map(erasureLine));
-    // An older node may need a moment to honour a notice instead.
+    // A peer that does not support requests may need a moment to honour a notice instead.
     if (!nodes.some(({ state }) => state === "unknown" || state === "unsupported" && check < ERASURE_CHECKS / 2)) break;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }

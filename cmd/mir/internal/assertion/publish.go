@@ -56,7 +56,7 @@ func (signer *assertionSigner) publisherOf(a *artifact) *publisher {
 }
 
 // complete publishes the codes that a statement lacks. It returns an error if the key or its vault cannot sign
-// them. Any other failure is only a warning, because the statement stands and older nodes accept no codes.
+// them. Any other failure is only a warning, because the statement stands without its codes.
 func (p *publisher) complete(s signing.Statement, plan signing.Plan) error {
 	if p.made == nil {
 		p.made = signing.Codes{}

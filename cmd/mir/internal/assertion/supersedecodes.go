@@ -66,7 +66,7 @@ func (signer *assertionSigner) renewStolenCodes(next *signing.Plan, id string) (
 	}
 	for _, kind := range []protocol.Kind{protocol.KindDetailCode, protocol.KindAttachment} {
 		page, _, err := cli.Get[client.DeclarationPage](signer.home, "/declarations/"+string(kind)+"?term="+id)
-		if err != nil && cli.FaultOf(err).Refusal == nil { // an older home refuses kinds that it does not know
+		if err != nil && cli.FaultOf(err).Refusal == nil { // a node need not support these kinds
 			return nil, err
 		}
 		if err == nil && len(page.Declarations) > 0 {

@@ -116,7 +116,7 @@ func rows(page *client.ClaimPage, query url.Values) (rows [][]string, next strin
 	return rows, page.NextCursor, nil
 }
 
-// keyColumn says in a few words what has become of a claim's key. Older nodes do not tell.
+// keyColumn says in a few words what has become of a claim's key.
 func keyColumn(k *client.ClaimKey) string {
 	if k == nil {
 		return "-"

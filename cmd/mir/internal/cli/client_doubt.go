@@ -44,8 +44,8 @@ func lacksRoute(e *client.Error) bool {
 }
 
 // ConfirmNode asks GET /node after a refusal for an unknown route, and returns an error with exit code 3
-// if that fails too. A proxy that changes the path would otherwise make the node seem too old, or
-// make it seem to lack a record.
+// if that fails too. A proxy that changes the path would otherwise make the node seem to lack a
+// feature or a record.
 func (c *Client) ConfirmNode(refusal *client.Error) error {
 	if !lacksRoute(refusal) || c.what != "" { // the operator's listener has no GET /node
 		return nil

@@ -95,7 +95,7 @@ type namingTransport struct {
 func (t *namingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	answer, err := t.RoundTripper.RoundTrip(r)
 	if err == nil && r.Method != http.MethodGet && answer.StatusCode < http.StatusMultipleChoices && !WantsJSON(t.cmd) {
-		t.once.Do(func() { // older nodes and nodes without a domain send no name
+		t.once.Do(func() { // a node without a domain sends no name
 			Note(t.cmd, "Acting on %s at %s.", cmp.Or(answer.Header.Get("Mir-Node"), "the node"), t.address)
 		})
 	}

@@ -278,7 +278,7 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 	return flags
 }
 
-// relayingPolicy makes a node follow the logs that its named peers list. Early releases lack it.
+// relayingPolicy makes a node follow the logs that its named peers list. A wrapper may lack it.
 const relayingPolicy = "transitive"
 
 // canRelay reports whether the first node's program has that policy.

@@ -133,7 +133,7 @@ func sendDeclaration(cmd *cobra.Command, d protocol.Declaration) ([]byte, error)
 		return nil, err
 	}
 	if answer.Refuses(http.StatusNotFound) {
-		return nil, cli.Rejected(cli.WithHint("this node is too old to accept the record",
+		return nil, cli.Rejected(cli.WithHint("this node does not accept this kind of record",
 			"Any other node will do: name it with --"+cli.FlagNode+"."))
 	}
 	if err := answer.Err(); err != nil {

@@ -28,7 +28,8 @@ type reportedKey struct {
 	fingerprint string
 }
 
-// askAboutKey asks the command's node about a key. A node before version 0.8 leaves Use nil.
+// askAboutKey asks the command's node about a key. Use is nil if the node refuses to search for
+// the key's records, which is rate-limited.
 func askAboutKey(cmd *cobra.Command, domain, fingerprint string) (*reportedKey, error) {
 	node, err := cli.NewClient(cmd)
 	if err != nil {

@@ -24,7 +24,7 @@ type erasureFinding struct {
 	New         bool      `json:"new"`  // not reported before
 }
 
-// askErasures adds the erasure requests that a node holds. An older node has none.
+// askErasures adds the erasure requests that a node holds. A node need not support them.
 func (m *monitor) askErasures(ctx context.Context, node *cli.Client, result *nodeResult) error {
 	api, err := node.Node()
 	if err != nil {

@@ -93,7 +93,7 @@ func (m *monitor) askNode(ctx context.Context, node *cli.Client, found *findings
 			return fail(node.Explain(err))
 		}
 		if answer.History == nil {
-			return fail(cli.WithHint("the node returns no history of keys", "Its version may be too old."))
+			return fail(cli.WithHint("the node returns no history of keys", node.IsNode()))
 		}
 		if cursor == "" {
 			m.addPublished(result.Node, answer, found)

@@ -142,13 +142,13 @@ func requestWithKey(cmd *cobra.Command, order client.ErasureOrder) (node *cli.Cl
 	if err != nil {
 		return nil, "", cli.WithoutCode(err)
 	}
-	// A submission can also get 404 for other reasons, so the node's version is found out first.
+	// A submission can also get 404 for other reasons, so first ask whether the node supports requests.
 	answer, err := node.Ask(http.MethodGet, "/erasures/"+request.ID(), "", nil)
 	if err != nil {
 		return nil, "", err
 	}
 	if answer.Refuses(http.StatusNotFound) {
-		return nil, "", cli.Rejected(cli.WithHint("this node is too old to accept erasure requests",
+		return nil, "", cli.Rejected(cli.WithHint("this node does not accept erasure requests",
 			"Any other node will do: name it with --"+cli.FlagNode+"."))
 	}
 	_, _, err = cli.Send[client.Declaration](node, http.MethodPost, "/declarations/"+string(request.Kind()),

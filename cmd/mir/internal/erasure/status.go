@@ -19,7 +19,7 @@ const (
 		"that the key may not erase. The answers of its peers do not change the exit code."
 
 	pollEvery = 500 * time.Millisecond
-	// noticeTime is how long an older node may take to honour a notice instead of the request.
+	// noticeTime is how long a peer that does not support requests may take to honour a notice.
 	noticeTime = 5 * time.Second
 )
 

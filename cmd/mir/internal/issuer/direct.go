@@ -61,7 +61,8 @@ func (r Revoker) Run(cmd *cobra.Command) error {
 	if unreachable(err) {
 		return id.noteIfUnreachable(cmd, err)
 	}
-	if statusOf(err) != http.StatusNotFound { // an older node lacks the route
+	// An unknown record or issuer is no fault of the signature.
+	if statusOf(err) != http.StatusNotFound {
 		noteRefusedSignature(cmd, cli.FaultOf(err))
 	}
 	if refusal == nil {

@@ -52,8 +52,9 @@ func newVerifyDomainCommand() *cobra.Command {
 			}
 			deadline := time.Now().Add(wait)
 			if wait > 0 && v.verified {
+				// A record that is still in place need not be shown again.
 				found, _, err := v.look()
-				check = err == nil && found.Verified // an older home would hand out a new token
+				check = err == nil && found.Verified
 			}
 			if !check {
 				task, err := v.start(wait == 0)

@@ -236,7 +236,7 @@ func notePredecessors(cmd *cobra.Command, node *cli.Client, record *client.Issue
 func predecessors(node *cli.Client, term string) ([]client.Declaration, error) {
 	page, _, err := cli.Get[client.DeclarationPage](node, "/declarations/"+string(protocol.KindPredecessor)+"?term="+term)
 	if err != nil {
-		return nil, ifUnreachable(err) // an older node has none
+		return nil, ifUnreachable(err) // a node need not support this kind
 	}
 	return page.Declarations, nil
 }

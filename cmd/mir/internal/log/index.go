@@ -132,7 +132,7 @@ func (r *recomputation) run(ctx context.Context, keys *keysource.LogKeys, file s
 		return err
 	case r.wrong == nil && len(r.heads) == 0 && r.report.Roots == 0:
 		return cli.Unreachable(cli.WithHint("the node has no signed root of the index of "+checkpoint.Origin,
-			"The log's node may run an older version, or this node may have just started."))
+			"The log's node may keep no index, or this node may have just started."))
 	}
 	return r.wrong
 }

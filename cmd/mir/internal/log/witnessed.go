@@ -24,8 +24,9 @@ func (s *source) witnessedNote(ctx context.Context, keys *keysource.LogKeys) ([]
 		return nil, nil
 	}
 	signed, err := s.log.WitnessedCheckpoint(ctx)
+	// A node need not support the parameter, and may then refuse it with 400.
 	if refusal, ok := errors.AsType[*client.Error](err); ok &&
-		(refusal.Status == http.StatusNotFound || refusal.Status == http.StatusBadRequest) { // 400 from older nodes
+		(refusal.Status == http.StatusNotFound || refusal.Status == http.StatusBadRequest) {
 		return nil, nil
 	}
 	return signed, s.explain(ctx, err, "checkpoint")

@@ -101,7 +101,7 @@ func checkFiles(ctx context.Context, config *node.Config, status *client.Status)
 func checkAddress(ctx context.Context, config *node.Config, status *client.Status) (state string, err error) {
 	var url string
 	switch own := status.Machine.Address; {
-	case own == nil || status.Node.Log == nil: // a copy, or a node of an earlier release
+	case own == nil || status.Node.Log == nil: // a copy does not watch the address
 		url, err = config.ReachOwn(ctx)
 	case !own.Reached:
 		url = own.URL

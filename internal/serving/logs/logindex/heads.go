@@ -120,7 +120,7 @@ func (s *Service) logRoot(ctx context.Context, l *log) error {
 }
 
 // follow brings the index of a mirrored log up to the latest head that the store has the entries for.
-// It does not scan a log without a head, so the logs of older nodes cost nothing.
+// It does not scan a log without a head, so the logs of nodes without an index cost nothing.
 func (s *Service) follow(ctx context.Context, l *log) error {
 	status, _ := s.o.Store.LogStatus(l.name)
 	l.mu.RLock()

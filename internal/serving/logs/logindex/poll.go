@@ -25,7 +25,8 @@ import (
 //
 // All nodes sign at the same moments by their clocks (sameBeat), and a node polls quickly only while
 // it expects a head. A few polls in a row therefore carry all heads across the federation. A log that
-// is out of step, such as that of an older node, travels just as fast, but costs further polls.
+// is out of step, such as that of another implementation, travels just as fast, but costs further
+// polls.
 const (
 	maxPartners = 3
 	// A heartbeat is divided into steps. A node polls at each step while it expects a head, and
@@ -120,7 +121,7 @@ func (s *Service) rankPeers(last map[string]polled) []peers.Peer {
 // poll fetches the heads that have changed at a peer since the cursor, or all of them if it is "".
 func (s *Service) poll(ctx context.Context, p peers.Peer, cursor string) polled {
 	query := ""
-	if cursor != "" { // older nodes refuse the parameter
+	if cursor != "" {
 		query = "?since=" + url.QueryEscape(cursor)
 	}
 	fresh, next, err := s.fetchHeads(ctx, p, query)

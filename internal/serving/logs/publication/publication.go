@@ -8,7 +8,7 @@
 // A peer also mirrors the entries of records that it refuses, so it must return the records themselves. A
 // refused record keeps the log unpublished until a signer has been told. After that, only later records count.
 //
-// An idle node sends nothing. inquiry.go and records.go have the requests, which nodes of every release answer.
+// An idle node sends nothing. inquiry.go and records.go have the requests.
 package publication
 
 import (

@@ -28,7 +28,7 @@ var ErrNonce = errors.New("the nonce must consist of 16 to 64 letters, digits, h
 type Answer struct {
 	Process   string `json:"process"`   // its random ID
 	Signature []byte `json:"signature"` // by the node's key
-	Report    string `json:"report"`    // its state and its log, signed separately; "" from version 0.8
+	Report    string `json:"report"`    // its state and its log, signed separately
 }
 
 func signedText(first, nonce, last string) []byte { return []byte(first + nonce + "\n" + last + "\n") }
@@ -93,7 +93,7 @@ func (g *Guard) ask(ctx context.Context) responder {
 	g.noteReach(errAnotherProcess)
 	r, valid := g.openReport(inAnswer, nonce, answer.Report)
 	if !valid || r.Process != answer.Process {
-		r = report{State: stateActive} // version 0.8 sends none
+		r = report{State: stateActive} // without a valid report, assume the worst
 	}
 	g.hear(inAnswer, r)
 	if r.active() {

@@ -32,7 +32,7 @@ func waitingCopy(t *testing.T, original *sole.Guard) (*sole.Guard, *front) {
 	return g, f
 }
 
-// withoutReport answers as version 0.8 does.
+// withoutReport leaves the report out of an answer.
 func withoutReport(g *sole.Guard) fetch {
 	return func(ctx context.Context, url string) ([]byte, error) {
 		body, _ := answeredBy(g)(ctx, url)
@@ -82,7 +82,7 @@ func TestOnlyAnActiveProcessPreventsATakeoverOrARecovery(t *testing.T) {
 			want   error
 		}{
 			{"the original", answeredBy(original), sole.ErrOriginalAnswers},
-			{"version 0.8", withoutReport(waiting), sole.ErrOriginalAnswers},
+			{"no report", withoutReport(waiting), sole.ErrOriginalAnswers},
 			{"another copy", answeredBy(waiting), nil},
 			{"nobody", silence, nil},
 		} {

@@ -271,7 +271,7 @@ const reasonPrefix = "its domain signed the request "
 
 func (r *request) reason() string { return reasonPrefix + r.id() }
 
-// Repeats reports whether a notice only repeats a request for the sake of older nodes.
+// Repeats reports whether a notice only repeats a request for nodes that do not support requests.
 func (q *Requests) Repeats(notice *protocol.Erasure) bool {
 	return q != nil && RepeatsRequest(notice)
 }

@@ -49,7 +49,7 @@ type Reporter struct {
 }
 
 // Status returns the state of a request here and, with askPeers, what the peers say. A request that
-// the node does not hold is no error, so that an older node can be recognised by its 404. Errors: a
+// the node does not hold is no error, because 404 means that a node lacks the route. Errors: a
 // *protocol.Error for an invalid ID, and a refusal while too many are asking.
 func (p *Reporter) Status(ctx context.Context, id string, askPeers bool) (*client.ErasureStatus, error) {
 	hash, err := protocol.ParseErasureID(id)

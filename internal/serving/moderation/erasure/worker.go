@@ -44,7 +44,7 @@ type Traces interface {
 // Worker applies requests. A node runs one, in the process that leads.
 type Worker struct {
 	Requests *Requests
-	Eraser   Eraser // its Sign gives older nodes their notices
+	Eraser   Eraser // its Sign makes the notices for nodes that do not support requests
 	Traces   Traces
 	// Alert tells the domain's owner of a new request, which will be applied at due.
 	Alert func(r *protocol.ErasureRequest, due time.Time) error
@@ -371,8 +371,9 @@ func (s *pass) erase(ctx context.Context, claims []heldClaim) (all bool, _ error
 	return all, erasing.Wait()
 }
 
-// eraseClaim erases one claim. Older nodes honour only the notice of the domain's own node or of one
-// that they trust, so only a node that has to do with the claim or the request logs a notice.
+// eraseClaim erases one claim. Nodes that do not support requests honour only the notice of the
+// domain's own node or of one that they trust, so only a node that has to do with the claim or the
+// request logs a notice.
 func (s *pass) eraseClaim(ctx context.Context, claim heldClaim) error {
 	eraser := s.Eraser
 	if !s.own && !claim.own && claim.Host() != eraser.Node {

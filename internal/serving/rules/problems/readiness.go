@@ -8,7 +8,7 @@ import (
 )
 
 // Some checks of /readyz have several findings, which a status tells apart only by these sentences. The node
-// uses the same constants, and earlier releases wrote the same words, so they must not change.
+// uses the same constants, and the command may be of another release, so they must not change.
 const (
 	SaysReadOnly    = "the store is read-only"
 	SaysDamaged     = "the store has found damage"

@@ -60,7 +60,7 @@ func (d *Directory) attestAll(ctx context.Context) error {
 }
 
 // attestEnded logs those of an issuer's ended sightings that the log lacks. They are never deferred,
-// because older nodes cannot do without them.
+// because a node that skips confirmations cannot do without them.
 func (d *Directory) attestEnded(ctx context.Context, id string) error {
 	logged, err := d.options.Attestations.readSightings(ctx, d.own, id)
 	if err != nil {

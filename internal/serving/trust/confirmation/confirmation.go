@@ -12,10 +12,10 @@
 // is then in one of two states. Either the look-up found it, and the confirmation says so. Or it did
 // not, and the key's last sight is in the log as an ordinary observation.
 //
-// # Older nodes
+// # Nodes that skip confirmations
 //
-// Older nodes skip confirmations. They need a quorum only for a key that they cannot find
-// themselves, and by the next round such a key has an ordinary observation with its last sight.
+// A node need not understand confirmations. It needs a quorum only for a key that it cannot find
+// itself, and by the next round such a key has an ordinary observation with its last sight.
 //
 // # State
 //
