@@ -16,6 +16,7 @@ import (
 
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/discovery/internal/guard"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -74,7 +75,8 @@ func servedKeys(server string, keys []protocol.DomainKey) served {
 		return served{server: server, text: "has no key"}
 	}
 	slices.Sort(names)
-	return served{server, fmt.Sprintf("has %s (%s)", count(len(names), "key"), strings.Join(names, ", ")), len(names)}
+	return served{server, fmt.Sprintf("has %s (%s)", amount.Count(len(names), "key"), strings.Join(names,
+		", ")), len(names)}
 }
 
 func (d *Discoverer) compareNameServers(ctx context.Context, name string) (result Comparison) {

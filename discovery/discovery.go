@@ -38,6 +38,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirnode/discovery/internal/dnsclient"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/dnswait"
 	"mirnode/protocol"
 )
@@ -161,7 +162,7 @@ func (d *Discoverer) missing(ctx context.Context, e *entry, fingerprint string, 
 	return &protocol.Error{
 		Code: protocol.KeyNotFound,
 		Message: fmt.Sprintf("%s publishes no key with the fingerprint %s (it publishes %s)", r.Domain,
-			clip(fingerprint), count(len(r.Keys), "key")),
+			clip(fingerprint), amount.Count(len(r.Keys), "key")),
 		Hint: reportText(r, now),
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/discovery/internal/dnsclient"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
@@ -67,7 +68,7 @@ func (d *Discoverer) readDNS(ctx context.Context, domain string) ChannelReport {
 		return d.finish(c, StatusAbsent, absence(len(answer.TXT)))
 	}
 	c = bounded(c)
-	return d.finish(c, StatusOK, count(len(c.Keys), "key"))
+	return d.finish(c, StatusOK, amount.Count(len(c.Keys), "key"))
 }
 
 func absence(others int) string {
@@ -77,7 +78,7 @@ func absence(others int) string {
 	if others == 1 {
 		return "the only TXT record does not hold a key"
 	}
-	return fmt.Sprintf("none of %s holds a key", count(others, "TXT record"))
+	return fmt.Sprintf("none of %s holds a key", amount.Count(others, "TXT record"))
 }
 
 // bounded limits the numbers of keys and problems, and notes in Problems what it omits.

@@ -24,6 +24,7 @@ import (
 	"mirnode/discovery/internal/cachecontrol"
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/discovery/internal/guard"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/ownaddress"
 	"mirnode/protocol"
 )
@@ -117,7 +118,7 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 	c.unlimited = !given
 	c.ExpiresAt = c.FetchedAt.Add(d.cfg.lifetime(c.TTL, given, len(c.Keys) > 0))
 	c = bounded(c)
-	return d.finish(c, StatusOK, count(len(c.Keys), "key"))
+	return d.finish(c, StatusOK, amount.Count(len(c.Keys), "key"))
 }
 
 // redirectTarget returns the URL at which a request has ended with an answer or an error, or "" if that is its own.
@@ -236,7 +237,7 @@ func truncated(body []byte) string {
 	case errors.Is(err, io.EOF):
 		return emptyDocument
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return "the document is cut off after " + count(len(body), "byte") + isItWhole
+		return "the document is cut off after " + amount.Count(len(body), "byte") + isItWhole
 	}
 	return ""
 }
@@ -386,13 +387,6 @@ func message(err error) string {
 		return clip(e.Message)
 	}
 	return clip(err.Error())
-}
-
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return strconv.Itoa(n) + " " + noun + "s"
 }
 
 // age formats a duration in whole seconds.

@@ -54,7 +54,7 @@ func TestABackupSavesDataThatIsGoneFromItsFolder(t *testing.T) {
 			archive := strings.TrimSpace(s.run("backup", s.dir)) // a warning would spoil the path
 			s.says(archive, "!incomplete", "!damaged")
 			status, _ := s.try("status", "--operator", n.Operator())
-			s.says(status, "[data-missing]", "!0.0 MB free")
+			s.says(status, "[data-missing]", "! 0 B free")
 			if status, _, answer := post(t, n.URL()+"/claims", claim(t, "shop.test", 2).Raw()); status != http.StatusServiceUnavailable {
 				t.Errorf("after the backup, POST /claims = %d %v, want 503", status, answer)
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirnode/conformance"
+	"mirnode/internal/base/amount"
 )
 
 // cause is something that has kept cases from being tested.
@@ -47,7 +48,8 @@ func untested(r *conformance.Result) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return count(r.Untested(), "case") + " could not be tested, " + pick(len(all), "because ", "partly because ") +
+	return amount.Count(r.Untested(), "case") + " could not be tested, " + pick(len(all), "because ",
+		"partly because ") +
 		all[0].Text
 }
 

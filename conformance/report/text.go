@@ -9,6 +9,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
+	"mirnode/internal/base/amount"
 )
 
 // Bounds of one failure in the text: enough to recognise it, while all failures still fit a
@@ -105,7 +106,7 @@ func (t *textReport) failures(title string, status conformance.Status) {
 
 func (t *textReport) exchanges(all []cases.Exchange) {
 	if more := len(all) - textExchanges; more > 0 {
-		t.line("        (%s before these: see --format html or json)", count(more, "exchange"))
+		t.line("        (%s before these: see --format html or json)", amount.Count(more, "exchange"))
 		all = all[more:]
 	}
 	for i := range all {
@@ -152,7 +153,7 @@ func (t *textReport) skipped(title string, list []skipped) {
 	}
 	t.line("\n%s (%d)", title, all)
 	for _, s := range list {
-		t.line("\n  %s: %s", count(len(s.IDs), "case"), visibleLine(s.Reason))
+		t.line("\n  %s: %s", amount.Count(len(s.IDs), "case"), visibleLine(s.Reason))
 		t.labelled("", someIDs(s.IDs))
 	}
 }
@@ -173,7 +174,7 @@ func (t *textReport) causes() {
 	}
 	t.line("\nCould not be tested (%d)", t.r.Untested())
 	for _, c := range all {
-		t.line("\n  %s, because %s", count(len(c.Untested), "case"), visibleLine(c.Text))
+		t.line("\n  %s, because %s", amount.Count(len(c.Untested), "case"), visibleLine(c.Text))
 		t.labelled("", someIDs(idsOf(c.Untested)))
 		if len(c.Failed) > 0 {
 			t.labelled("", "The same cause may explain why these failed: "+someIDs(idsOf(c.Failed)))

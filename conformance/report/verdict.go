@@ -8,6 +8,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
+	"mirnode/internal/base/amount"
 )
 
 // Verdict is the result in one line: whether the target conforms, and how much was tested. Expected
@@ -56,13 +57,13 @@ func partOf(r *conformance.Result, format string) string {
 		return ""
 	}
 	ran, all := r.Extent()
-	return fmt.Sprintf(format, fmt.Sprintf("%d of %s", ran, count(all, "case")))
+	return fmt.Sprintf(format, fmt.Sprintf("%d of %s", ran, amount.Count(all, "case")))
 }
 
 // soFar is the verdict on an unfinished run, which is never that the target conforms.
 func soFar(r *conformance.Result, fails string) string {
 	ran, all := r.Extent()
-	return fmt.Sprintf("in %d of %s, %s", ran, count(all, "case"), cmp.Or(fails, "nothing failed"))
+	return fmt.Sprintf("in %d of %s, %s", ran, amount.Count(all, "case"), cmp.Or(fails, "nothing failed"))
 }
 
 // failures says how many MUST and SHOULD cases failed; "": none.
@@ -124,9 +125,9 @@ func extent(r *conformance.Result) string {
 		return ""
 	}
 	if s.Chosen >= s.All {
-		return fmt.Sprintf("all %s for this kind of target", count(s.All, "case"))
+		return fmt.Sprintf("all %s for this kind of target", amount.Count(s.All, "case"))
 	}
-	got := fmt.Sprintf("a selection: %d of %s for this kind of target", s.Chosen, count(s.All, "case"))
+	got := fmt.Sprintf("a selection: %d of %s for this kind of target", s.Chosen, amount.Count(s.All, "case"))
 	var by []string
 	for _, pattern := range s.Only {
 		by = append(by, "--only "+visibleLine(pattern))
@@ -211,8 +212,6 @@ func skips(r *conformance.Result, reached bool) []skipped {
 	slices.SortStableFunc(list, func(a, b skipped) int { return cmp.Compare(len(b.IDs), len(a.IDs)) })
 	return list
 }
-
-func count(n int, noun string) string { return fmt.Sprintf("%d %s", n, pick(n, noun, noun+"s")) }
 
 func pick(n int, one, many string) string {
 	if n == 1 {

@@ -4,14 +4,15 @@ package amount
 import (
 	"fmt"
 	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 )
 
-// Count returns a number with a noun whose plural ends in "s", such as "1 peer" or "2 peers".
+// Count returns a number with a noun that is given in the singular, such as "1 peer" or "2 peers". The
+// number has no commas, like the others in a message.
 func Count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return fmt.Sprintf("%d %s", n, english.PluralWord(n, noun, ""))
 }
 
 // Duration rounds a duration down to days, hours, minutes or seconds. A negative duration counts as zero.
@@ -28,10 +29,5 @@ func Duration(d time.Duration) string {
 	return Count(int(max(d, 0).Seconds()), "second")
 }
 
-// Bytes returns a size in megabytes or gigabytes, with one decimal.
-func Bytes[N int64 | uint64](n N) string {
-	if n >= 1e9 {
-		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
-	}
-	return fmt.Sprintf("%.1f MB", float64(n)/1e6)
-}
+// Bytes returns a size, which must not be negative, such as "1.5 GB" or "83 MB".
+func Bytes[N int64 | uint64](n N) string { return humanize.Bytes(uint64(n)) }

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 )
 
 const adminAccounts = "/admin/accounts"
@@ -194,8 +195,8 @@ func printAccounts(cmd *cobra.Command, accounts []client.Account) error {
 	rows := make([][]string, len(accounts))
 	for i, a := range accounts {
 		rows[i] = []string{
-			a.ID, a.Email, a.Created.Format(time.DateOnly), cli.Plural(a.Sessions, "session"),
-			cli.Plural(a.Passkeys, "passkey"),
+			a.ID, a.Email, a.Created.Format(time.DateOnly), amount.Count(a.Sessions, "session"),
+			amount.Count(a.Passkeys, "passkey"),
 		}
 	}
 	return cli.PrintTable(cmd, "", rows)

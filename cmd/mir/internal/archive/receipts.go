@@ -16,6 +16,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/atomicfile"
 )
 
@@ -39,7 +40,7 @@ func (r *run) recoverReceipts() error {
 			return cli.Rejected(fmt.Errorf("the receipts of the interrupted run %s cannot be saved: %w", name, err))
 		}
 		if fetched > 0 {
-			r.report.note("Saved %s of the interrupted run %s.", cli.Plural(fetched, "missing receipt"), name)
+			r.report.note("Saved %s of the interrupted run %s.", amount.Count(fetched, "missing receipt"), name)
 		}
 	}
 	return nil

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 )
 
 // kind is what has become of a file. Its value is that of the member "outcome" in JSON.
@@ -286,7 +287,7 @@ func (r *report) finish(j *journal, stopped error) error {
 	case err != nil || r.counts[failed] > 0:
 		return cli.Rejected(err)
 	case r.failOnHeld && len(r.newlyHeld) > 0:
-		return cli.Rejected(cli.WithHint("this run has held back "+cli.Plural(len(r.newlyHeld), "new file"),
+		return cli.Rejected(cli.WithHint("this run has held back "+amount.Count(len(r.newlyHeld), "new file"),
 			"Check the lines that begin with \"held back\". The same files will not make another run fail."))
 	}
 	return nil
@@ -342,7 +343,8 @@ func (r *report) printText(j *journal, complete bool) error {
 			cli.Printable(r.uncoded) + ". For public sound files, add --detail-code --recordings.\n"
 	}
 	if r.undated > 0 {
-		text += "To add the date of publication to " + cli.Plural(r.undated, "earlier statement") + ", use --add-dates.\n"
+		text += "To add the date of publication to " + amount.Count(r.undated,
+			"earlier statement") + ", use --add-dates.\n"
 	}
 	if !complete && cli.ChangeUnanswered(r.cmd.Context()) {
 		text += "An answer is missing, so the node may have carried out more than this summary shows.\n"

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 )
 
 // mostCredits bounds the credits in each list of a review for people. JSON has all of them.
@@ -130,7 +131,7 @@ func (r *run) ask(args []string) error {
 // question asks whether to publish what a dry run has listed, which includes additions to earlier statements.
 func (r *run) question() string {
 	fresh := r.report.count(signed)
-	earlier := cli.Plural(len(r.listed)-fresh, "file") + " that you have signed before"
+	earlier := amount.Count(len(r.listed)-fresh, "file") + " that you have signed before"
 	additions := "codes"
 	if r.report.count(dated) > 0 {
 		additions = "dates or codes"
@@ -139,7 +140,7 @@ func (r *run) question() string {
 		return fmt.Sprintf("What you add is public and permanent. Add %s to %s?", additions, earlier)
 	}
 	question := "Statements are public and permanent, and so are file names unless you add --no-filename. Sign " +
-		cli.Plural(fresh, "file")
+		amount.Count(fresh, "file")
 	if len(r.listed) > fresh {
 		question += fmt.Sprintf(", and add %s to %s", additions, earlier)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/format/sourcelink"
 	"mirnode/internal/reading/words"
 	"mirnode/protocol"
@@ -271,7 +272,7 @@ func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {
 				cli.Note(cmd,
 					"Stopped before making an assertion about %s. It is safe to run the command again with all the "+
 						"files.",
-					cli.Plural(left, "further file"))
+					amount.Count(left, "further file"))
 			}
 			return cli.Unreachable(nil)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/media/detail"
 	"mirnode/internal/reading/words"
 )
@@ -23,7 +24,7 @@ func (l *lookup) describeRegions(page *cli.Page, assertionID string) {
 				placeOf(r), 100*r.X, 100*(r.X+r.Width), 100*r.Y, 100*(r.Y+r.Height)))
 		}
 		if more := len(c.Regions) - mostRegions; more > 0 {
-			page.Add("differs", "in "+cli.Plural(more, "more place")+", which --json lists")
+			page.Add("differs", "in "+amount.Count(more, "more place")+", which --json lists")
 		}
 		if c.Covered > 0 {
 			page.Add("compared", fmt.Sprintf("%.0f %% of that picture, with %.0f %% of your copy",

@@ -12,6 +12,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -191,7 +192,7 @@ func (m *matching) print(r matched) error {
 		set = strings.TrimPrefix(set+", content code "+r.ContentCode, ", ")
 	}
 	if r.FurtherCodes > 0 {
-		set = strings.TrimPrefix(set+", "+cli.Plural(r.FurtherCodes, "further code"), ", ")
+		set = strings.TrimPrefix(set+", "+amount.Count(r.FurtherCodes, "further code"), ", ")
 	}
 	if r.DetailCode {
 		set = strings.TrimPrefix(set+", detail code", ", ")

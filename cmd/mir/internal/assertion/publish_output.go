@@ -3,6 +3,7 @@ package assertion
 import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/media"
 	"mirnode/internal/media/extent"
 	"mirnode/internal/media/likeness/scan"
@@ -86,10 +87,10 @@ func (p *publisher) announce(family signing.Family, made signing.Made, count int
 		cli.Note(p.cmd, "Further codes %s for the picture without its margins, so that compressed copies lead "+
 			"here too.", are)
 	case family == signing.Further:
-		cli.Note(p.cmd, "Further codes %s for %s, so that %s lead here too.", are, cli.Plural(count, part), copies)
+		cli.Note(p.cmd, "Further codes %s for %s, so that %s lead here too.", are, amount.Count(count, part), copies)
 		if left := len(made.Records[0].Codes) - count; left > 0 {
 			cli.Note(p.cmd, "The vault's limit (%s) leaves no room for %s.", keyfile.EnvSignLimit,
-				cli.Plural(left, "more "+part))
+				amount.Count(left, "more "+part))
 		}
 	case family == signing.Detail:
 		cli.Note(p.cmd, "Its detail code %s, so that readers see where a copy was changed.", is)

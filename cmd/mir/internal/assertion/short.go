@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 )
@@ -72,10 +73,10 @@ func (l *lookup) describeLeftOut(page *cli.Page) {
 			endedKeys++
 		}
 	}
-	text := cli.Plural(count, "more statement")
+	text := amount.Count(count, "more statement")
 	switch {
 	case l.Truncated && l.More == 0:
-		text = "at least " + cli.Plural(count+1, "more statement")
+		text = "at least " + amount.Count(count+1, "more statement")
 	case count == 0:
 		return
 	}

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/format/reply"
 	"mirnode/internal/serving/rules/checklist"
 	"mirnode/protocol"
@@ -70,7 +71,7 @@ func (signer *assertionSigner) signAgain() error {
 		}
 	}
 	if left > 0 {
-		return cli.Rejected(fmt.Errorf("your domain is still missing from %s", cli.Plural(left, "assertion")))
+		return cli.Rejected(fmt.Errorf("your domain is still missing from %s", amount.Count(left, "assertion")))
 	}
 	return nil
 }

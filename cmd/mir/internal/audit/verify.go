@@ -12,6 +12,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/cmd/mir/internal/log"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/serving/services/audit"
 )
@@ -197,7 +198,7 @@ func (v *verification) finish() (end error) {
 		err = cli.PrintJSON(v.cmd, v)
 	} else {
 		err = cli.Print(v.cmd, "%s  %s: %d proved, %d newer than the last root, %d without proof, %d changed\n",
-			v.Result, cli.Plural(v.Rows, "row"), v.Proved, v.Recent, v.Unproved, v.Changed)
+			v.Result, amount.Count(v.Rows, "row"), v.Proved, v.Recent, v.Unproved, v.Changed)
 		for _, finding := range v.Findings {
 			err = errors.Join(err, cli.Print(v.cmd, "  %s\n", finding))
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/serving/logs/outages"
 )
 
@@ -29,7 +30,7 @@ func newOutagesCommand() *cobra.Command {
 				return printIndented(cmd, r)
 			}
 			page := cli.NewPage(cmd.OutOrStdout())
-			page.Addf("outages", "%d among %d nodes in %s", r.Outages, r.Nodes, cli.Plural(r.Days, "day"))
+			page.Addf("outages", "%d among %d nodes in %s", r.Outages, r.Nodes, amount.Count(r.Days, "day"))
 			page.Addf("statements", "%.2f %% carry a warning", 100*r.WarnedStatements)
 			page.Addf("misses", "%.1f %% mention a silent node or carry a warning", 100*r.QualifiedMisses)
 			page.Addf("nodes", "%.3f %% of the answers say that the node is out of date", 100*r.OutOfDate)

@@ -10,6 +10,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/reading/keyend"
 	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/reading/words"
@@ -94,7 +95,7 @@ func askClaim(node *cli.Client, id string) (_ *client.StoredClaim, _ *protocol.C
 func noteStored(cmd *cobra.Command, node string, stored *client.StoredClaim) {
 	how := "the node found the key in " + cli.JoinChannels(stored.Verified.Channels)
 	if observers := len(stored.Verified.Observers); observers > 0 {
-		how = cli.Plural(observers, "node") + " had seen the domain publish the key"
+		how = amount.Count(observers, "node") + " had seen the domain publish the key"
 	}
 	cli.Note(cmd, "Kept by %s since %s; %s.", node, stored.IngestedAt.Format(cli.AnswerTime), how)
 	if stored.Key == nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/format/eventlist"
 )
 
@@ -70,13 +71,13 @@ func (l *leftOut) print(cmd *cobra.Command) {
 			cli.Note(cmd, "Left out %s: %s continues the order above with a further line item.", lines, subject)
 		case eventlist.ReasonGuest:
 			cli.Note(cmd, "Left out %s of guests, or of users whose ID is masked or deleted, because they would all "+
-				"become one person: %s.", cli.Plural(g.count, "event"), lines)
+				"become one person: %s.", amount.Count(g.count, "event"), lines)
 		case eventlist.ReasonFree:
 			cli.Note(cmd, "Left out %s: %s is an order that cost nothing, and has no time of payment.", lines, subject)
 		case eventlist.ReasonNegative:
-			cli.Note(cmd, "Left out %s because %s: %s. %s", cli.Plural(g.count, "row"), g.why, lines, g.hint)
+			cli.Note(cmd, "Left out %s because %s: %s. %s", amount.Count(g.count, "row"), g.why, lines, g.hint)
 		default:
-			cli.Note(cmd, "Left out %s because %s: %s.", cli.Plural(g.count, "row"), g.why, lines)
+			cli.Note(cmd, "Left out %s because %s: %s.", amount.Count(g.count, "row"), g.why, lines)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -85,7 +86,7 @@ func (r *refusals) report(signed int) error {
 	}
 	r.reasons.Print(r.cmd)
 	if !DryRun(r.cmd) {
-		cli.Note(r.cmd, "%s signed, %d refused. %s", cli.Plural(signed, "claim"), r.count, advice)
+		cli.Note(r.cmd, "%s signed, %d refused. %s", amount.Count(signed, "claim"), r.count, advice)
 	}
 	return err
 }

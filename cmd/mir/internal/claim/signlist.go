@@ -16,6 +16,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/nearest"
 	"mirnode/internal/format/eventlist"
 	"mirnode/protocol"
@@ -204,7 +205,7 @@ func (s *listSigner) write(block signedBlock) error {
 }
 
 func (s *listSigner) progress(seconds float64) string {
-	return fmt.Sprintf("%s signed, %d refused (%.0f/s)", cli.Plural(s.signed, "claim"), s.refused.count,
+	return fmt.Sprintf("%s signed, %d refused (%.0f/s)", amount.Count(s.signed, "claim"), s.refused.count,
 		float64(s.signed+s.refused.count)/seconds)
 }
 
@@ -217,13 +218,13 @@ func (s *listSigner) finish(err error) error {
 	s.repeats.Print(s.cmd, "claim", "tell them apart, for example by an order number in the metadata")
 	closed := s.refused.report(s.signed)
 	if s.dry {
-		cli.Note(s.cmd, "%s would be signed, and %d refused. Nothing was signed.", cli.Plural(s.signed, "claim"),
+		cli.Note(s.cmd, "%s would be signed, and %d refused. Nothing was signed.", amount.Count(s.signed, "claim"),
 			s.refused.count)
 	}
 	switch {
 	case err != nil:
 		if s.signed > 0 && !s.dry {
-			cli.Note(s.cmd, "Stopped after %s, which remain signed.", cli.Plural(s.signed, "claim"))
+			cli.Note(s.cmd, "Stopped after %s, which remain signed.", amount.Count(s.signed, "claim"))
 		}
 		return err
 	case closed != nil:

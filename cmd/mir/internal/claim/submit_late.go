@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/verifier"
 )
 
@@ -46,9 +47,10 @@ func (l *lateClaims) warn(cmd *cobra.Command) {
 		cli.Note(cmd, "warning: the node has stored %s that will not count, because the key had expired by then. "+
 			"If that key was never stolen, give it a future expiry or none in your mir.json, wait until the node's "+
 			"peers have the claims, and then restore the expiry. The manual has the steps, under "+
-			`"Claims from another registry".`, cli.Plural(l.count, "claim"))
+			`"Claims from another registry".`, amount.Count(l.count, "claim"))
 	default:
 		cli.Note(cmd, "warning: the node has stored %s that will not count, because the key had been reported as "+
-			"stolen or had ended in another way. Sign the claims again with a new key that your domain publishes.", cli.Plural(l.count, "claim"))
+			"stolen or had ended in another way. Sign the claims again with a new key that your domain publishes.",
+			amount.Count(l.count, "claim"))
 	}
 }

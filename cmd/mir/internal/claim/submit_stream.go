@@ -16,6 +16,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/retry"
 	"mirnode/internal/format/reply"
 	"mirnode/protocol"
@@ -72,7 +73,7 @@ func (s *submission) count(status int) {
 
 func (s *submission) summary(seconds float64) string {
 	return fmt.Sprintf("%s: %d accepted, %d already known, %d rejected, %d not processed (%.0f/s)",
-		cli.Plural(s.done, "claim"), s.kept, s.known, s.rejected, s.unreachable, float64(s.done)/seconds)
+		amount.Count(s.done, "claim"), s.kept, s.known, s.rejected, s.unreachable, float64(s.done)/seconds)
 }
 
 // submitList sends a list of claims in batches, in order.
@@ -89,7 +90,7 @@ func submitList(cmd *cobra.Command, node *cli.Client, in io.Reader) error {
 	switch {
 	case err != nil:
 		cli.Note(cmd, "Stopped after %s. Run the command again: it is safe to submit the same claims twice.",
-			cli.Plural(s.done, "claim"))
+			amount.Count(s.done, "claim"))
 		return err
 	case s.unreachable > 0:
 		return cli.Unreachable(nil)

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/retry"
 	"mirnode/internal/base/rootcerts"
 	pinging "mirnode/internal/base/transport"
@@ -241,9 +242,9 @@ func (c *Client) Explain(err error) error {
 func atLeast(wait time.Duration) string {
 	switch {
 	case wait >= time.Hour:
-		return Plural(int(math.Ceil(wait.Hours())), "hour")
+		return amount.Count(int(math.Ceil(wait.Hours())), "hour")
 	case wait >= time.Minute:
-		return Plural(int(math.Ceil(wait.Minutes())), "minute")
+		return amount.Count(int(math.Ceil(wait.Minutes())), "minute")
 	}
 	return wait.String()
 }

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/width"
 
 	"mirnode/client"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/format/reply"
 	"mirnode/internal/reading/words"
 )
@@ -86,10 +87,11 @@ func PrintList[T any](
 		}
 		switch {
 		case next == "":
-			Note(c.cmd, "%s.", Plural(count, l.Noun))
+			Note(c.cmd, "%s.", amount.Count(count, l.Noun))
 			return nil
 		case !l.all:
-			Note(c.cmd, "%s, and there are more: add --all, or --cursor %s", Plural(count, l.Noun), ShellQuote(next))
+			Note(c.cmd,
+				"%s, and there are more: add --all, or --cursor %s", amount.Count(count, l.Noun), ShellQuote(next))
 			return nil
 		case empty == maxEmptyPages:
 			return WrongAnswer("%d pages in a row without a %s", empty, l.Noun)

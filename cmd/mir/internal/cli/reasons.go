@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/lazyregexp"
 )
 
@@ -119,7 +120,7 @@ func (r *Reasons) Print(cmd *cobra.Command) {
 		hints[reason.first.Hint] = true
 	}
 	if shown < r.count {
-		Note(cmd, "and %s for other reasons", Plural(r.count-shown, "event"))
+		Note(cmd, "and %s for other reasons", amount.Count(r.count-shown, "event"))
 	}
 }
 
@@ -164,7 +165,7 @@ func (r *Repeats) Print(cmd *cobra.Command, what, advice string) {
 	}
 	more := ""
 	if r.count > 1 {
-		more = fmt.Sprintf(", and the same goes for %s", Plural(r.count-1, "more line"))
+		more = fmt.Sprintf(", and the same goes for %s", amount.Count(r.count-1, "more line"))
 	}
 	Note(cmd, "note: line %d is the same %s as line %d%s. If both happened, %s.", r.line, what, r.first, more, advice)
 }

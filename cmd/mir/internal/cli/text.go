@@ -6,12 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"time"
-
-	"mirnode/internal/base/amount"
 )
-
-// Plural returns "1 noun" or "n nouns".
-func Plural(n int, noun string) string { return amount.Count(n, noun) }
 
 // Words returns a list of named strings as strings.
 func Words[T ~string](list []T) []string {

@@ -20,6 +20,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/discovery"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -92,7 +93,7 @@ func (d *demo) publishKey(ctx context.Context) error {
 	}
 	if slices.Contains(d.found.Channels, protocol.WellKnown) {
 		d.line("over HTTPS", fmt.Sprintf("%s holds %s", report.WellKnown.Where,
-			cli.Plural(len(report.WellKnown.Keys), "key")))
+			amount.Count(len(report.WellKnown.Keys), "key")))
 		d.try("curl --cacert %s --connect-to ::%s %s", cli.ShellQuote(d.state.CAFile), d.state.WellKnownAddress,
 			report.WellKnown.Where)
 	}
@@ -196,7 +197,7 @@ func (d *demo) findBySubject(ctx context.Context, node cluster.Node) error {
 	if len(page.Claims) != 1 || page.Claims[0].ClaimID != d.claim.ID() {
 		return errors.New("the claim is not found by its subject")
 	}
-	d.line(cli.StatusText(http.StatusOK), cli.Plural(len(page.Claims), "claim")+", the same")
+	d.line(cli.StatusText(http.StatusOK), amount.Count(len(page.Claims), "claim")+", the same")
 	return nil
 }
 

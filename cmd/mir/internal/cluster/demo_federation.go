@@ -16,6 +16,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -69,7 +70,7 @@ func firstError(failed []error) error {
 	case 1:
 		return failed[0]
 	}
-	return fmt.Errorf("%w (and the same at %s more)", failed[0], cli.Plural(len(failed)-1, "node"))
+	return fmt.Errorf("%w (and the same at %s more)", failed[0], amount.Count(len(failed)-1, "node"))
 }
 
 func inShort(d time.Duration) string { return d.Round(time.Millisecond).String() }
@@ -203,7 +204,7 @@ func (d *demo) verifyLog(ctx context.Context) error {
 		return err
 	}
 	d.line("it holds", fmt.Sprintf("%s in %s; their root is the one that %s signed", cli.EntryCount(report.Entries),
-		cli.Plural(int(report.Tiles), "tile"), d.node.Domain))
+		amount.Count(int(report.Tiles), "tile"), d.node.Domain))
 	d.line("verdict", d.paint.Green("the log verifies")+fmt.Sprintf(": nothing is missing, changed or out of "+
 		"order (root %x…)", report.Checkpoint.Root[:8]))
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -45,7 +46,7 @@ func newNamesCommand() *cobra.Command {
 				return cli.Rejected(err)
 			}
 			err = cli.Print(cmd, "mir: DNS on %s, HTTPS on %s, %s, in %s\n", service.Names().DNS(),
-				service.Names().WellKnown(), cli.Plural(len(nodes), "node"), f.dir)
+				service.Names().WellKnown(), amount.Count(len(nodes), "node"), f.dir)
 			if err := errors.Join(err, service.Run(cmd.Context()), service.Close()); err != nil {
 				return cli.Rejected(err)
 			}

@@ -17,6 +17,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/clusterpage"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/serving/peers"
 )
@@ -158,12 +159,12 @@ func (k knownPeers) inWords(faults map[string]string) string {
 			behind = append(behind, fmt.Sprintf("%s behind by %s, for %.1f s", p.Domain, cli.EntryCount(p.LagEntries),
 				p.LagSeconds))
 		case p.Missing > 0:
-			behind = append(behind, fmt.Sprintf("%s with %s missing", p.Domain, cli.Plural(p.Missing, "record")))
+			behind = append(behind, fmt.Sprintf("%s with %s missing", p.Domain, amount.Count(p.Missing, "record")))
 		default:
 			inStep++
 		}
 	}
-	words := "in sync with " + cli.Plural(inStep, "peer")
+	words := "in sync with " + amount.Count(inStep, "peer")
 	return strings.Join(append([]string{words}, behind...), "; ")
 }
 
@@ -221,7 +222,7 @@ func domainInWords(d *cluster.Domain) string {
 		words = append(words, fmt.Sprintf("mir.json answers %d", d.Document.Status))
 	}
 	if n := len(d.Records); n > 0 {
-		words = append(words, cli.Plural(n, "additional DNS record"))
+		words = append(words, amount.Count(n, "additional DNS record"))
 	}
 	return strings.Join(words, "; ")
 }

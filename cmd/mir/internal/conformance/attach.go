@@ -11,6 +11,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/stage/testnet"
 )
 
@@ -39,7 +40,7 @@ func newAttachedTarget(r *conformanceRun) (*attachedTarget, error) {
 }
 
 func (t *attachedTarget) name() string {
-	return "a running cluster of " + cli.Plural(len(t.nodes), "node")
+	return "a running cluster of " + amount.Count(len(t.nodes), "node")
 }
 
 func (t *attachedTarget) offers() []cases.Need { return append(t.nodeOffers(), cases.NeedNames) }

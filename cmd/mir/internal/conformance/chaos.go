@@ -16,6 +16,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/chaos"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
@@ -83,8 +84,9 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 	if err != nil {
 		return err
 	}
-	cli.Note(r.cmd, "Starting %s, with faults for %v by the seed %q: %s, %s.", cli.Plural(r.cluster, "node"),
-		r.chaos.time, r.seed, cli.Plural(len(plan.Events), "event"), cli.Plural(len(plan.Submissions), "submission"))
+	cli.Note(r.cmd, "Starting %s, with faults for %v by the seed %q: %s, %s.", amount.Count(r.cluster, "node"),
+		r.chaos.time, r.seed, amount.Count(len(plan.Events), "event"), amount.Count(len(plan.Submissions),
+			"submission"))
 	began := time.Now()
 	within, over := context.WithTimeoutCause(ctx, r.timeout, errors.New(r.overtime()))
 	defer over()
@@ -120,7 +122,7 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 	}
 	result.Started, result.Took = began, time.Since(began)
 	return r.report(ctx, out, result, cmp.Or(r.targetName,
-		fmt.Sprintf("a cluster of %s, with faults for %v", cli.Plural(r.cluster, "node"), r.chaos.time)))
+		fmt.Sprintf("a cluster of %s, with faults for %v", amount.Count(r.cluster, "node"), r.chaos.time)))
 }
 
 // incompleteInput is the reason why a run ended before its checks. As a player, it marks all their

@@ -21,6 +21,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/peer"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/stage/testnet"
@@ -56,7 +57,7 @@ func newClusterTarget(r *conformanceRun) (*clusterTarget, error) {
 func (t *clusterTarget) findsKeys() {}
 
 func (t *clusterTarget) name() string {
-	name := "a cluster of " + cli.Plural(t.run.cluster, "node")
+	name := "a cluster of " + amount.Count(t.run.cluster, "node")
 	if n := t.run.programNodes; n > 0 && n < t.run.cluster {
 		name += fmt.Sprintf(", with %s as %d of them", filepath.Base(t.run.program), n)
 	}
@@ -133,7 +134,7 @@ func (t *clusterTarget) open(
 	ctx context.Context, chosen []cases.Case, o *conformance.Options, abort func(error),
 ) (func() error, error) {
 	if !t.started {
-		cli.Note(t.run.cmd, "Starting %s …", cli.Plural(t.run.cluster, "node"))
+		cli.Note(t.run.cmd, "Starting %s …", amount.Count(t.run.cluster, "node"))
 	}
 	t.started = true
 	up, err := startTestCluster(ctx, t.run, peer.Plans(chosen, t.run.suffix), t.accounts, t.partners)

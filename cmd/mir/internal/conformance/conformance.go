@@ -20,6 +20,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/report"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
@@ -193,7 +194,7 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 	}
 	if r.programNodes < 0 || r.programNodes > r.cluster {
 		return cli.WithHint(fmt.Sprintf("--program-nodes %d is not possible", r.programNodes),
-			fmt.Sprintf("The cluster has %s.", cli.Plural(r.cluster, "node")))
+			fmt.Sprintf("The cluster has %s.", amount.Count(r.cluster, "node")))
 	}
 	for _, only := range []struct{ flag, of string }{
 		{"program-nodes", "program"},

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/cmd/mir/internal/cli"
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
+	"mirnode/internal/base/amount"
 )
 
 // The rough costs of cases. Only their ratios matter, because a run measures its own pace.
@@ -62,5 +62,5 @@ func (e *estimate) left(elapsed time.Duration) string {
 	if minutes < 1 {
 		return "under a minute left"
 	}
-	return "about " + cli.Plural(int(math.Round(minutes)), "minute") + " left"
+	return "about " + amount.Count(int(math.Round(minutes)), "minute") + " left"
 }

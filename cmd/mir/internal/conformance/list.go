@@ -21,6 +21,7 @@ import (
 	"mirnode/conformance/reference/peers"
 	"mirnode/conformance/report"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/base/amount"
 )
 
 // chosenCases are the cases that the flags select.
@@ -134,7 +135,7 @@ func listCases(out io.Writer, all []cases.Case) *cli.Page {
 		page.Text(fmt.Sprintf("%-6s  %-*s  %s", c.Requirement.Level, width, c.ID, page.Dim(c.Title)))
 	}
 	page.Text(fmt.Sprintf("\n%s, %d of which send what must be refused. mir conformance show ID prints one.",
-		cli.Plural(len(all), "case"), refusals))
+		amount.Count(len(all), "case"), refusals))
 	return page
 }
 
@@ -262,8 +263,8 @@ func newExportCommand() *cobra.Command {
 			if err != nil {
 				return cli.Misuse(err)
 			}
-			return cli.Print(cmd, "%s in %s, %s in %s\n", cli.Plural(len(all), "case"), filepath.Join(dir, "cases"),
-				cli.Plural(written, "vector"), filepath.Join(dir, "vectors"))
+			return cli.Print(cmd, "%s in %s, %s in %s\n", amount.Count(len(all), "case"), filepath.Join(dir, "cases"),
+				amount.Count(written, "vector"), filepath.Join(dir, "vectors"))
 		},
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/textfile"
 )
 
@@ -161,13 +162,13 @@ func (p *conformancePlan) report(cmd *cobra.Command) {
 			skipped[need]++
 		}
 	}
-	cli.Note(cmd, "Testing %s with %s.", p.target, cli.Plural(len(p.chosen), "case"))
+	cli.Note(cmd, "Testing %s with %s.", p.target, amount.Count(len(p.chosen), "case"))
 	if p.other > 0 {
-		cli.Note(cmd, "  That total leaves out %s for other kinds of targets.", cli.Plural(p.other, "selected case"))
+		cli.Note(cmd, "  That total leaves out %s for other kinds of targets.", amount.Count(p.other, "selected case"))
 	}
 	if len(p.chosen) > runs {
 		cli.Note(cmd, "  That total includes %s that will be skipped, because the target lacks something:",
-			cli.Plural(len(p.chosen)-runs, "case"))
+			amount.Count(len(p.chosen)-runs, "case"))
 	}
 	for _, need := range cases.Needs() {
 		if n := skipped[string(need)]; n > 0 {
@@ -175,6 +176,6 @@ func (p *conformancePlan) report(cmd *cobra.Command) {
 		}
 	}
 	if len(p.expected) > 0 {
-		cli.Note(cmd, "  %s expected to fail.", cli.Plural(len(p.expected), "case"))
+		cli.Note(cmd, "  %s expected to fail.", amount.Count(len(p.expected), "case"))
 	}
 }

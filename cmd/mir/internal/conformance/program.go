@@ -13,6 +13,7 @@ import (
 	"mirnode/conformance/cases"
 	conformanceprogram "mirnode/conformance/program"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/base/amount"
 )
 
 // programTarget is a program that is run once for each case.
@@ -160,7 +161,7 @@ func (r *conformanceRun) draftVectors() ([]cases.Case, error) {
 	for i := range read {
 		folders[read[i].Requirement.Section] = true
 	}
-	cli.Note(r.cmd, "%s from %s in %s; --only '*/draft-*' selects only these.", cli.Plural(len(read), "case"),
-		cli.Plural(len(folders), "vector"), r.vectors)
+	cli.Note(r.cmd, "%s from %s in %s; --only '*/draft-*' selects only these.", amount.Count(len(read), "case"),
+		amount.Count(len(folders), "vector"), r.vectors)
 	return read, nil
 }

@@ -14,6 +14,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -51,7 +52,7 @@ func newPublishCommand() *cobra.Command {
 			if err != nil {
 				return cli.Misuse(err)
 			}
-			return cli.Print(cmd, "%s in %s: records in %s, documents in %s\n", cli.Plural(published, "name"), dir,
+			return cli.Print(cmd, "%s in %s: records in %s, documents in %s\n", amount.Count(published, "name"), dir,
 				filepath.Join(dir, "zone.txt"), filepath.Join(dir, "NAME", ".well-known", "mir.json"))
 		},
 	}

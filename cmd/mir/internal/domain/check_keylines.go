@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -80,7 +80,7 @@ func (c *domainCheck) offerReport(keys []protocol.DomainKey) []finding {
 		which = "the key " + short(fingerprint)
 	}
 	return []finding{{Finding: discovery.Finding{
-		Level: discovery.Pass, Message: "the domain publishes " + cli.Plural(len(keys), "key"),
+		Level: discovery.Pass, Message: "the domain publishes " + amount.Count(len(keys), "key"),
 		Fix: fmt.Sprintf("if %s is not yours, remove it, and run this to see what it signed and to report it:\n"+
 			"mir key compromised %s --stolen %s", which, c.domain, fingerprint),
 	}}}

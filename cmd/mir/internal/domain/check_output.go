@@ -9,6 +9,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
@@ -218,10 +219,10 @@ func (r *checkResult) summary() string {
 	}
 	words := r.Result
 	if failures > 0 {
-		words += ", " + cli.Plural(failures, "failure")
+		words += ", " + amount.Count(failures, "failure")
 	}
 	if warnings > 0 {
-		words += ", " + cli.Plural(warnings, "warning")
+		words += ", " + amount.Count(warnings, "warning")
 	}
 	return words
 }

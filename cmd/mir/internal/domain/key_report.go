@@ -12,6 +12,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/cmd/mir/internal/stolen"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/reading/words"
 	"mirnode/internal/signing/disown"
 	"mirnode/protocol"
@@ -157,8 +158,8 @@ func (k *reportedKey) noteUse() {
 	if use == nil {
 		return
 	}
-	cli.Note(k.cmd, "The key has signed %s and %s.", cli.Plural(use.Claims, "claim"),
-		cli.Plural(use.Assertions, "assertion"))
+	cli.Note(k.cmd, "The key has signed %s and %s.", amount.Count(use.Claims, "claim"),
+		amount.Count(use.Assertions, "assertion"))
 	for _, record := range use.Records {
 		cli.Note(k.cmd, "  %s  %s  %s", cli.FormatTime(record.LoggedAt), record.Type, record.ID)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -149,7 +150,7 @@ func (m *monitor) printResult(cmd *cobra.Command, r *monitorResult, news bool) e
 		}
 	}
 	if r.Unreadable > 0 {
-		cli.Note(cmd, "ignored %s that cannot be parsed", cli.Plural(r.Unreadable, "observation"))
+		cli.Note(cmd, "ignored %s that cannot be parsed", amount.Count(r.Unreadable, "observation"))
 	}
 	for _, s := range r.Forged {
 		cli.Note(cmd, "ignored an observation that %s did not sign: %s", s.Observer, s.Why)
@@ -176,7 +177,7 @@ func (r *monitorResult) page(out io.Writer) *cli.Page {
 			page.Text("    " + cli.Printable(s.line()))
 		}
 		if more := len(k.Findings) - maxFindingsShown; more > 0 {
-			page.Text("    … and " + cli.Plural(more, "more sighting"))
+			page.Text("    … and " + amount.Count(more, "more sighting"))
 		}
 	}
 	r.addErasures(page)
@@ -187,7 +188,8 @@ func (r *monitorResult) page(out io.Writer) *cli.Page {
 		}
 	}
 	page.Text(page.Bold(fmt.Sprintf("%s: %s, %s of yours seen; %d of %s answered", r.Domain,
-		cli.Plural(len(r.Strange), "strange key"), cli.Plural(r.Own, "key"), asked, cli.Plural(len(r.Nodes), "node"))))
+		amount.Count(len(r.Strange), "strange key"), amount.Count(r.Own, "key"), asked, amount.Count(len(r.Nodes),
+			"node"))))
 	if len(r.Strange) > 0 {
 		page.Text("  If the key is yours, name it with --expect or --fingerprint. If not, somebody was able to " +
 			"publish in your\n" +

@@ -17,6 +17,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/strictjson"
 )
 
@@ -58,7 +59,7 @@ func (b *webhookBody) sentence() string {
 		verb = "may have published"
 	}
 	return fmt.Sprintf("%s %s %s that you did not expect: %s.",
-		b.Domain, verb, cli.Plural(len(b.Strange), "key"), strings.Join(fingerprints, ", "))
+		b.Domain, verb, amount.Count(len(b.Strange), "key"), strings.Join(fingerprints, ", "))
 }
 
 // erasureBody is the posted document about an erasure request.

@@ -15,6 +15,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -90,7 +91,7 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Cli
 	}
 	if !status.Unlogged {
 		if status.ErasedPrivate > 0 {
-			cli.Note(cmd, "The node has erased %s.", cli.Plural(status.ErasedPrivate, "private event"))
+			cli.Note(cmd, "The node has erased %s.", amount.Count(status.ErasedPrivate, "private event"))
 		}
 		return home, status.ID, nil
 	}
@@ -101,7 +102,7 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Cli
 		return home, "", cli.Print(cmd, "Nothing was erased, and no request was logged.\n")
 	}
 	return home, "", cli.Print(cmd, "The node has erased %s. It found no public claims, so no request was logged.\n",
-		cli.Plural(status.ErasedPrivate, "private event"))
+		amount.Count(status.ErasedPrivate, "private event"))
 }
 
 // warnOfNoEvents follows an order that has erased nothing, which usually means that an ID was mistyped.

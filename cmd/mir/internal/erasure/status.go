@@ -10,6 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -83,7 +84,7 @@ func printNodes(cmd *cobra.Command, nodes []client.ErasureProgress, more int) er
 		rows = append(rows, []string{cli.OrDash(p.Node), p.State, explain(p)})
 	}
 	if more > 0 {
-		cli.Note(cmd, "The node did not ask %s.", cli.Plural(more, "further peer"))
+		cli.Note(cmd, "The node did not ask %s.", amount.Count(more, "further peer"))
 	}
 	return cli.PrintTable(cmd, "NODE\tSTATE\tDETAILS", rows)
 }
@@ -91,7 +92,7 @@ func printNodes(cmd *cobra.Command, nodes []client.ErasureProgress, more int) er
 func explain(p client.ErasureProgress) string {
 	switch p.State {
 	case client.ErasureApplied:
-		text := "It erased " + cli.Plural(p.Erased, "claim")
+		text := "It erased " + amount.Count(p.Erased, "claim")
 		if p.Kept > 0 {
 			text += fmt.Sprintf(", and kept %d that the key may not erase", p.Kept)
 		}

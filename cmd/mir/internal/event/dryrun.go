@@ -13,6 +13,7 @@ import (
 
 	"mirnode/cmd/mir/internal/claim"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -48,7 +49,7 @@ func dryRun(cmd *cobra.Command, list *claim.SentEvents) error {
 	list.Print(cmd)
 	repeats.Print(cmd, "event", repeatAdvice)
 	reasons.Print(cmd)
-	cli.Note(cmd, "%s would be sent, and %d refused. Nothing was sent.", cli.Plural(good, "event"), refused)
+	cli.Note(cmd, "%s would be sent, and %d refused. Nothing was sent.", amount.Count(good, "event"), refused)
 	switch {
 	case errors.Is(err, cli.ErrInterrupted):
 		return err

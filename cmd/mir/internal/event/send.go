@@ -13,6 +13,7 @@ import (
 	"mirnode/cmd/mir/internal/claim"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/base/amount"
 )
 
 func newSendCommand() *cobra.Command {
@@ -256,7 +257,7 @@ func (s *sending) explain(event *claim.SentEvent, r *client.BatchResult) {
 
 func (s *sending) summary(seconds float64) string {
 	return fmt.Sprintf("%s: %d new, %d already known, %d refused, %d not processed (%.0f/s)",
-		cli.Plural(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
+		amount.Count(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
 }
 
 // summarise ends the messages.
@@ -264,7 +265,7 @@ func (s *sending) summarise(ended, advice string) {
 	s.meter.Clear()
 	s.list.Print(s.cmd)
 	if s.left > 0 {
-		cli.Note(s.cmd, "Left out %s: an erased event is never published again.", cli.Plural(s.left, "erased event"))
+		cli.Note(s.cmd, "Left out %s: an erased event is never published again.", amount.Count(s.left, "erased event"))
 		s.erased.Print(s.cmd)
 	}
 	s.repeats.Print(s.cmd, "event", repeatAdvice)

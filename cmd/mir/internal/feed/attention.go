@@ -10,6 +10,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/base/amount"
 )
 
 func newAttentionCommand() *cobra.Command {
@@ -75,7 +76,7 @@ func describeItem(cmd *cobra.Command, item *client.AttentionItem) string {
 		}
 		return fmt.Sprintf("%s of your files, contested by %s", files, who)
 	case client.AttentionBeforeDomain:
-		count := cli.Plural(item.Files, "statement")
+		count := amount.Count(item.Files, "statement")
 		if item.MoreFiles {
 			count = "more than " + count
 		}

@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/base/amount"
 )
 
 // NewWebhookCommand returns `mir webhook`.
@@ -73,7 +74,7 @@ func listWebhooks(cmd *cobra.Command, home *cli.Client, _ []string) error {
 				cli.Note(cmd, "To resume a disabled webhook, fix its receiver and run `mir webhook enable %s`.",
 					cli.Printable(w.ID))
 			} else if w.Failures > 0 {
-				state = fmt.Sprintf("%s: %s; again at %s", cli.Plural(w.Failures, "failure"), w.LastError,
+				state = fmt.Sprintf("%s: %s; again at %s", amount.Count(w.Failures, "failure"), w.LastError,
 					cli.FormatTime(w.NextTry))
 			}
 			rows = append(rows, []string{w.ID, w.URL, events, state})

@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/base/amount"
 )
 
 // aboutPerson completes a command whose flags name a person.
@@ -53,7 +54,7 @@ func printLogged(cmd *cobra.Command, h *client.History) error {
 		return nil
 	}
 	return cli.Print(cmd, "This leaves out %s logged after the key had expired or was withdrawn, revoked or compromised.\n",
-		cli.Plural(int(h.Excluded), "claim"))
+		amount.Count(int(h.Excluded), "claim"))
 }
 
 func printHistory(cmd *cobra.Command, h *client.History) error {
@@ -83,19 +84,19 @@ func printTotal(cmd *cobra.Command, h *client.History) error {
 	if h.Summary {
 		span := ""
 		if h.Days > 0 {
-			span = " over at least " + cli.Plural(h.Days, "day")
+			span = " over at least " + amount.Count(h.Days, "day")
 		}
 		return cli.Print(cmd, "at least %s%s, at the platforms that the person shares: tier %d\n"+
 			"This is a summary, so other platforms' counts and spans are rounded down.\n",
-			cli.Plural(int(h.Events), "event"), span, h.Tier)
+			amount.Count(int(h.Events), "event"), span, h.Tier)
 	}
 	shared := ""
 	if h.Linked {
 		shared = ", at the platforms that the person shares"
 	}
 	return errors.Join(
-		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n", cli.Plural(int(h.Events), "event"),
-			cli.Plural(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier),
+		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n", amount.Count(int(h.Events), "event"),
+			amount.Count(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier),
 		printLogged(cmd, h))
 }
 

@@ -12,6 +12,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/format/reply"
 	"mirnode/protocol"
 )
@@ -112,7 +113,7 @@ func list(cmd *cobra.Command, home *cli.Client, _ []string) error {
 		found += len(page.Links)
 		cursor = page.NextCursor
 	}
-	cli.Note(cmd, "You have %s.", cli.Plural(found, "link"))
+	cli.Note(cmd, "You have %s.", amount.Count(found, "link"))
 	return nil
 }
 

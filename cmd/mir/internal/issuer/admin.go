@@ -14,6 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -177,7 +178,7 @@ func printIssuers(cmd *cobra.Command, page *client.HostedIssuerPage) error {
 	if page.NextAfter != "" {
 		more = ", and there are more: --after " + cli.ShellQuote(page.NextAfter)
 	}
-	cli.Note(cmd, "%s%s", cli.Plural(len(rows), "issuer"), more)
+	cli.Note(cmd, "%s%s", amount.Count(len(rows), "issuer"), more)
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -72,7 +73,7 @@ func (o originalLog) missing(held logEnd) string {
 	statements, withdrawals := counts[protocol.KindAssertion], counts[protocol.KindRevocation]
 	if statements+withdrawals > 0 {
 		text += fmt.Sprintf("The missing entries include %s and %s, which may be yours. ",
-			cli.Plural(statements, "statement"), cli.Plural(withdrawals, "withdrawal"))
+			amount.Count(statements, "statement"), amount.Count(withdrawals, "withdrawal"))
 	}
 	return text
 }
@@ -159,5 +160,5 @@ func missingReceipts(noun string, receipts positions, held logEnd) string {
 	if len(ids) > maxNamedReceipts {
 		named += fmt.Sprintf(" and %d more", len(ids)-maxNamedReceipts)
 	}
-	return fmt.Sprintf("Your receipts show %s that the new home lacks: %s. ", cli.Plural(len(ids), noun), named)
+	return fmt.Sprintf("Your receipts show %s that the new home lacks: %s. ", amount.Count(len(ids), noun), named)
 }

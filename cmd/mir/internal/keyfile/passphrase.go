@@ -11,6 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 )
@@ -69,7 +70,8 @@ func ChoosePassphrase(cmd *cobra.Command, flag string) ([]byte, error) {
 	}
 	if n := len([]rune(string(passphrase))); n < minPassphraseChars {
 		return nil, cli.WithHint(
-			fmt.Sprintf("the passphrase has %s, but needs at least %d", cli.Plural(n, "character"), minPassphraseChars),
+			fmt.Sprintf("the passphrase has %s, but needs at least %d", amount.Count(n,
+				"character"), minPassphraseChars),
 			"Use four or five words that do not form a sentence.")
 	}
 	if file != "" {

@@ -10,6 +10,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -73,12 +74,12 @@ func (l *receiptList) checkNoClaimIsLeft() error {
 		return nil
 	}
 	return cli.Rejected(cli.WithHint(
-		"--claim: there is no receipt for "+cli.Plural(left, "claim")+" at the end of the list",
+		"--claim: there is no receipt for "+amount.Count(left, "claim")+" at the end of the list",
 		"Submit the list again. That is harmless, and returns every receipt."))
 }
 
 func (l *receiptList) summary(float64) string {
-	return fmt.Sprintf("%s verified, %d valid, %d not", cli.Plural(l.valid+l.wrong, "receipt"), l.valid, l.wrong)
+	return fmt.Sprintf("%s verified, %d valid, %d not", amount.Count(l.valid+l.wrong, "receipt"), l.valid, l.wrong)
 }
 
 // read gives out the answers in blocks, with their claims.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/reading/words"
 )
 
@@ -54,7 +54,7 @@ func describeCoverage(c *client.Coverage) string {
 	case c.Silent != nil && !c.OutOfDate():
 		state = "connected"
 	}
-	summary := state + ", from " + cli.Plural(c.Logs, "log")
+	summary := state + ", from " + amount.Count(c.Logs, "log")
 	if c.Silent != nil {
 		summary += fmt.Sprintf("; %d of %d nodes silent: %s", c.Silent.Nodes, c.Silent.Of,
 			strings.Join(c.Silent.Domains, ", "))
@@ -63,7 +63,7 @@ func describeCoverage(c *client.Coverage) string {
 		}
 	}
 	if c.SetAside > 0 {
-		summary += "; " + cli.Plural(c.SetAside, "silent or missing log") + " set aside"
+		summary += "; " + amount.Count(c.SetAside, "silent or missing log") + " set aside"
 	}
 	return summary
 }
@@ -85,7 +85,7 @@ func isOfPeer(log *client.CoveredLog) bool {
 func describeHealth(log *client.CoveredLog) string {
 	health, cause := words.LogHealth(log)
 	if log.Waiting > 0 {
-		health = cmp.Or(health, log.State) + ", with " + cli.Plural(int(log.Waiting), "record") + " still missing"
+		health = cmp.Or(health, log.State) + ", with " + amount.Count(int(log.Waiting), "record") + " still missing"
 	}
 	if cause == "" {
 		return cmp.Or(health, log.State)

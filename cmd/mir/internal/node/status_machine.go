@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/amount"
 )
 
@@ -84,7 +83,7 @@ func (s *screen) mail() {
 	case m.Error != "":
 		state = "failing for " + amount.Duration(s.Node.Time.Sub(m.FailingSince))
 	case m.Sent > 0:
-		state = cli.Plural(int(m.Sent), "email") + " sent, most recently " + s.ago(m.LastSent)
+		state = amount.Count(int(m.Sent), "email") + " sent, most recently " + s.ago(m.LastSent)
 	}
 	if m.Waiting > 0 {
 		state += fmt.Sprintf("; %d waiting", m.Waiting)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/serving/trust/quorum"
 )
 
@@ -20,7 +20,8 @@ func (s *screen) ownLog() {
 	}
 	for _, log := range s.Logs {
 		if log.Own {
-			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"),
+			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, amount.Count(cosigners,
+				"cosigner"),
 				log.CosignedSize)
 		}
 	}
@@ -58,7 +59,7 @@ func (s *screen) peer(p *client.Peer) {
 		state += " Its status is: " + p.State
 	case state != inSync:
 	case p.MissingLogs > 0:
-		state += ", but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
+		state += ", but this node lacks " + amount.Count(p.MissingLogs, "log") + " that the peer knows of"
 	case p.CosignedUpTo == 0 && !s.isMirror():
 		state += ", and has not cosigned yet"
 	}
@@ -114,7 +115,7 @@ func (s *screen) missing() {
 	switch {
 	case s.Quarantined > 0:
 		s.Addf("waiting", "%s in quarantine, which the node cannot verify yet and does not serve",
-			cli.Plural(int(s.Quarantined), "record"))
+			amount.Count(int(s.Quarantined), "record"))
 	case len(s.Peers) > 0:
 		s.Add("waiting", "the quarantine is empty")
 	}

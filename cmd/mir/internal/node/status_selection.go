@@ -3,7 +3,7 @@ package node
 import (
 	"strings"
 
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 )
 
 // selection shows which claims a partial node keeps.
@@ -20,7 +20,7 @@ func (s *screen) selection() {
 		claims = "the claims of " + strings.Join(kept.Domains, ", ")
 	}
 	if kept.Days > 0 {
-		claims += " for " + cli.Plural(kept.Days, "day")
+		claims += " for " + amount.Count(kept.Days, "day")
 	}
 	s.Addf("keeps", "its own log and all assertions; from other nodes, %s", claims)
 	switch {

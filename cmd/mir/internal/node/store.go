@@ -238,5 +238,5 @@ func printReport(cmd *cobra.Command, done string, r backup.Report, err error) er
 	case r.Origin != "":
 		done += fmt.Sprintf(": %s with %s", r.Origin, cli.EntryCount(r.Entries))
 	}
-	return cli.Print(cmd, "%s (%s, %s)\n", done, cli.Plural(int(r.Records), "record"), cli.Plural(r.Logs, "log"))
+	return cli.Print(cmd, "%s (%s, %s)\n", done, amount.Count(int(r.Records), "record"), amount.Count(r.Logs, "log"))
 }

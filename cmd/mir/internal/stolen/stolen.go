@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/signing/disown"
 	"mirnode/protocol"
 )
@@ -44,7 +45,7 @@ func (k Key) NoteClaims(cmd *cobra.Command, node *cli.Client) {
 	}
 	if len(claims) > 0 {
 		cli.Note(cmd, "warning: the node still counts %s that the key has signed since the theft:",
-			cli.Plural(len(claims), "claim"))
+			amount.Count(len(claims), "claim"))
 	}
 	for _, claim := range claims[:min(len(claims), maxNamed)] {
 		cli.Note(cmd, "  %s  %s  %s", cli.FormatTime(claim.LoggedAt), claim.Type, claim.ID)
