@@ -55,7 +55,7 @@ type EventKeys struct {
 	Next     string     `json:"next"`                   // what to do next, for people
 	// Visibility is EventsPrivate or EventsPublic, and applies to future events.
 	Visibility string `json:"visibility,omitempty"`
-	// Warning is set while events are public only because the issuer has not chosen.
+	// Warning is set only by nodes before 1.0, while events are public because the issuer has not chosen.
 	Warning string `json:"warning,omitempty"`
 }
 

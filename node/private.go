@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"mirnode/internal/serving/rules/private"
-	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/history"
 )
 
@@ -24,7 +23,7 @@ func (p *parts) privateEvents() *private.Events {
 func (p *parts) keptFromPeers(ctx context.Context, link history.Link) (bool, error) {
 	held := p.privateEvents()
 	owner, err := held.Owner(ctx, link.Subject)
-	if err != nil || held == nil || owner == "" && !p.events.ChosePrivate(link.Domain) {
+	if err != nil || held == nil || owner == "" && !p.events.AnyKeepsPrivate(link.Domain) {
 		return false, err
 	}
 	public, err := held.Public(ctx, link.Domain, link.Subject)
@@ -38,7 +37,7 @@ func (p *parts) reportLostEvents(ctx context.Context, restore string) error {
 		return nil
 	}
 	return p.feed.ReportRestore(restore, func(issuer, domain string) (bool, error) {
-		if p.events.Visibility(issuer, domain) == events.Private {
+		if p.events.KeepsPrivate(issuer, domain) {
 			return true, nil
 		}
 		return p.store.HasPrivate(ctx, issuer)

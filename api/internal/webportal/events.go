@@ -27,9 +27,7 @@ func portalEvents(limit int) portalPart {
 		if err != nil {
 			return err
 		}
-		if v.EventKeys = keys.Keys; keys.Warning == "" {
-			v.Visibility = keys.Visibility
-		}
+		v.EventKeys, v.Visibility = keys.Keys, keys.Visibility
 		v.Private = make(map[string]bool)
 		query := store.Query{Domain: v.Caller.Domain, Limit: limit}
 		_, err = a.visitEvents(c.Request.Context(), v.Issuer.ID, query, func(claim *protocol.Claim, private bool) {

@@ -82,7 +82,7 @@ type View struct {
 	Claims      []*protocol.Claim
 	Private     map[string]bool // the IDs of those Claims that are private events
 	EventKeys   []client.EventKey
-	Visibility  string // of future events; "" if the issuer has not chosen
+	Visibility  string // of future events
 	Watched     []client.WatchedKey
 	Reported    map[string]bool // the fingerprints of those Watched keys that a report names
 	Webhooks    []client.Webhook

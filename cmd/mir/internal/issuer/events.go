@@ -37,25 +37,31 @@ func newEventsStartCommand() *cobra.Command {
 			"it.\n"+
 			"A key that your domain publishes can also sign statements about files.\n"+
 			"The command also creates the secret from which your users' subjects are derived: see export-secret.\n\n"+
-			"Choose --private or --public. Run the command again to change the choice for future events; the key\n"+
-			"stays the same. Events are public until you have chosen. Private events stay private if you change\n"+
-			"your domain.")
+			"Events are private unless you choose --public. Run the command again to change the choice for future\n"+
+			"events; the key stays the same.")
 	cmd.Flags().Bool(client.EventsPrivate, false,
 		"keep events at the home node, where only you, the linked person and audited queries can reach them "+
-			"(recommended)")
+			"(the default)")
 	cmd.Flags().Bool(client.EventsPublic, false, "publish events at every node, where anybody can list them")
 	cmd.MarkFlagsMutuallyExclusive(client.EventsPrivate, client.EventsPublic)
 	return cmd
 }
 
-// chosenVisibility returns the body of a request with the choice of the flags, or nil without one.
-func chosenVisibility(cmd *cobra.Command) any {
+// visibilityToSend returns the body of a request that starts events. Without a flag, it asks for private
+// events unless the home reports a choice, because an older home would publish them. The path is that of
+// the issuer.
+func visibilityToSend(cmd *cobra.Command, home *cli.Client, path string) (body any, _ error) {
+	choice := func(visibility string) any { return map[string]string{"visibility": visibility} }
 	for _, visibility := range []string{client.EventsPrivate, client.EventsPublic} {
-		if chosen, _ := cmd.Flags().GetBool(visibility); chosen { // only start has the flags
-			return map[string]string{"visibility": visibility}
+		if chosen, _ := cmd.Flags().GetBool(visibility); chosen {
+			return choice(visibility), nil
 		}
 	}
-	return nil
+	before, _, err := cli.Get[client.EventKeys](home, path+"/events/key")
+	if err != nil || before.Visibility != "" && before.Warning == "" {
+		return nil, err
+	}
+	return choice(client.EventsPrivate), nil
 }
 
 // noteVisibility says who can see the issuer's future events.
@@ -64,10 +70,10 @@ func noteVisibility(cmd *cobra.Command, answer *client.EventKeys) {
 	case answer.Warning != "":
 		cli.Note(cmd, "warning: %s.", cli.Printable(answer.Warning))
 		cli.Note(cmd, "To keep them private, run: mir issuer events start --private")
-		cli.Note(cmd, "To keep them public without this warning, use --public instead.")
+	case len(answer.Keys) == 0:
 	case answer.Visibility == client.EventsPrivate:
 		cli.Note(cmd, "New events are private. No other node has a copy, so keep your own exports.")
-	case len(answer.Keys) > 0:
+	default:
 		cli.Note(cmd, "New events are public: anybody can list them at any node.")
 	}
 }
@@ -94,10 +100,13 @@ func newEventKeysCommand(name, method, path, short, long string) *cobra.Command 
 			if err != nil {
 				return err
 			}
+			var body any
 			if name == "start" {
 				warnOfAnchoredKey(cmd, home, issuer)
+				if body, err = visibilityToSend(cmd, home, issuer); err != nil {
+					return err
+				}
 			}
-			body := chosenVisibility(cmd)
 			return cli.Show(home, method, issuer+"/events/key"+path, body, func(answer *client.EventKeys) error {
 				return printEventKeys(cmd, answer)
 			})

@@ -24,6 +24,7 @@ var (
 	restoreKey = own.Key("restore") // a random ID of the last restore
 	reviewKey  = own.Key("review")  // a Review in JSON, or Ended once it is acknowledged
 	stopKey    = own.Key("stop")    // the time of the last mark that a clean stop wrote
+	doubtKey   = own.Key("doubt")   // the ID of the last restore that was incomplete
 	gapKey     = own.Key("gap")     // the latest time after which revocations may be missing
 )
 
@@ -157,7 +158,11 @@ func (j *Journal) restore(all entries, review Review) States {
 			"ends all sessions. Run `mir status` to see what to review")
 	}
 	text, _ := json.Marshal(review) // the times were parsed, or come from the clock
-	return States{restoreKey: rand.Text(), reviewKey: string(text)}
+	states := States{restoreKey: rand.Text(), reviewKey: string(text)}
+	if incomplete {
+		states[doubtKey] = states[restoreKey]
+	}
+	return states
 }
 
 func parseReview(state string) *Review {
@@ -266,6 +271,17 @@ func (j *Journal) RolledBack(ctx context.Context) error {
 // LastRestore returns an ID of the latest restore, or "" if there has been none. It works on a nil
 // Journal.
 func (j *Journal) LastRestore() string { return j.State(restoreKey) }
+
+// Doubts reports whether a thing's state was recorded before a restore that may have lost a later one.
+// It works on a nil Journal.
+func (j *Journal) Doubts(key Key) bool {
+	if j == nil {
+		return false
+	}
+	j.mu.RLock()
+	defer j.mu.RUnlock()
+	return j.entries[key].Stamp < j.entries[doubtKey].Stamp
+}
 
 // Review returns the restore that the operator has yet to acknowledge, or nil.
 func (j *Journal) Review() *Review { return parseReview(j.State(reviewKey)) }

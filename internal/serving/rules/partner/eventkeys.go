@@ -152,12 +152,11 @@ func (e *Events) describeKeys(issuer, domain string, published map[string]bool, 
 	keys := e.Service.Keys(issuer, domain)
 	answer := &client.EventKeys{
 		IssuerID: issuer, Domain: domain, Keys: make([]client.EventKey, len(keys)),
-		Next: nextStep(issuer, domain, keys, silent),
+		Next: nextStep(issuer, domain, keys, silent), Visibility: string(e.Service.Visibility(issuer, domain)),
 	}
 	for i := range keys {
 		answer.Keys[i] = describeKey(&keys[i], published)
 	}
-	e.describeVisibility(answer)
 	if len(keys) > 0 && e.KeyStatus.Revoked(domain, keys[len(keys)-1].Fingerprint) {
 		answer.Next = replaceRevoked(issuer)
 	}

@@ -9,26 +9,11 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/rules/private"
-	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 
-// publicWarning is for an issuer whose events are public only because it has not chosen.
-const publicWarning = "your events are public: anybody can list all of them at any node, with their types, times " +
-	"and pseudonyms, and so count your orders, refunds and repeat customers"
-
 var errNoPrivateEvents = refusal.New(refusal.Forbidden, "ask the node's operator", "this node keeps no private events")
-
-// describeVisibility adds what the issuer has chosen to an answer about its keys.
-func (e *Events) describeVisibility(answer *client.EventKeys) {
-	switch chosen := e.Service.Visibility(answer.IssuerID, answer.Domain); {
-	case chosen != events.Unchosen:
-		answer.Visibility = string(chosen)
-	case len(answer.Keys) > 0:
-		answer.Visibility, answer.Warning = client.EventsPublic, publicWarning
-	}
-}
 
 // ShowPrivate returns one of an issuer's private events, with its receipt.
 func (e *Events) ShowPrivate(ctx context.Context, issuer string, sigHash [32]byte) (*client.PrivateEvent, error) {
@@ -56,7 +41,7 @@ func (e *Erasures) erasePrivate(
 		return 0, nil, err
 	}
 	owner, err := held.Owner(ctx, subject)
-	chosePrivate := e.Events.Service.Visibility(caller.Issuer, caller.Domain) == events.Private
+	chosePrivate := e.Events.Service.KeepsPrivate(caller.Issuer, caller.Domain)
 	if err != nil || owner != caller.Domain && !chosePrivate {
 		return 0, &order, err
 	}

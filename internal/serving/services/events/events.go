@@ -106,6 +106,9 @@ func Open(o Options) (*Service, error) {
 	if err := s.reseal(); err != nil {
 		return nil, fmt.Errorf("events: %w", err)
 	}
+	if err := s.storeDefaults(context.Background()); err != nil { // the next start tries again
+		o.Logger.Warn("cannot store that events are private, so an earlier version would publish them", "error", err)
+	}
 	return s, nil
 }
 
@@ -289,6 +292,7 @@ func (s *Service) change(ctx context.Context, at place, edit func(*stored) error
 	if err := edit(kept); err != nil {
 		return err
 	}
+	kept.Visibility = cmp.Or(kept.Visibility, s.Visibility(at.issuer, at.domain))
 	if fresh.Domains[at.domain] = kept; kept.empty() {
 		delete(fresh.Domains, at.domain)
 	}

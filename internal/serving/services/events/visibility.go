@@ -13,9 +13,9 @@ import (
 // Visibility is an issuer's choice for its future events. Its values are a stored format.
 type Visibility string
 
-// The choices. Events are public until an issuer chooses.
+// The choices. Events are private unless an issuer has chosen public ones.
 const (
-	Unchosen Visibility = ""
+	Unchosen Visibility = ""        // only for [Service.Begin]
 	Public   Visibility = "public"  // the claims go to every node
 	Private  Visibility = "private" // the claims stay at this node, whose log has only commitments
 )
@@ -24,23 +24,32 @@ func (p place) visibilityKey() restore.Key {
 	return restore.EventVisibility.Key(p.issuer, p.domain)
 }
 
-// Visibility returns what an issuer has chosen for a domain. Until it chooses there, its events are private
-// if they were private at an earlier domain.
+// Visibility returns Public if an issuer has chosen that for a domain, and otherwise Private. The journal
+// of revocations comes first, because a restored backup from before a later choice would publish private
+// events. For the same reason, a choice does not count if the journal may have lost a later one.
 func (s *Service) Visibility(issuer, domain string) Visibility {
-	if chosen := s.choice(place{issuer, domain}); chosen != Unchosen {
-		return chosen
+	at, journal := place{issuer, domain}, s.options.Revocations
+	chosen := cmp.Or(Visibility(journal.State(at.visibilityKey())), cmp.Or(s.stored(at), &stored{}).Visibility)
+	if chosen == Public && !journal.Doubts(at.visibilityKey()) {
+		return Public
 	}
-	if slices.ContainsFunc(s.Domains(issuer), func(other string) bool { return s.choice(place{issuer, other}) == Private }) {
-		return Private
-	}
-	return Unchosen
+	return Private
 }
 
-// choice returns the choice for one domain. The journal of revocations comes first, because a restored
-// backup from before the choice would otherwise publish private events.
-func (s *Service) choice(at place) Visibility {
-	recorded := Visibility(s.options.Revocations.State(at.visibilityKey()))
-	return cmp.Or(recorded, cmp.Or(s.stored(at), &stored{}).Visibility)
+// storeDefaults writes the visibility into the documents that have none, because earlier programs take
+// that for public.
+func (s *Service) storeDefaults(ctx context.Context) error {
+	for issuer, d := range maps.Clone(s.documents) {
+		for domain, kept := range d.Domains {
+			if kept.Visibility != Unchosen {
+				continue
+			}
+			if err := s.change(ctx, place{issuer, domain}, func(*stored) error { return nil }); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // Domains returns the present and earlier domains for which the node keeps an issuer's keys or secret, in no order.
@@ -55,15 +64,14 @@ func (s *Service) Domains(issuer string) []string {
 
 // Begin makes a signing key for a domain of an issuer, and a subject secret, unless there are such.
 // The choice applies to the events that are sent from then on, and Unchosen keeps the earlier one. It
-// also outlasts [Service.Withdraw] and a change of domain.
+// also outlasts [Service.Withdraw].
 func (s *Service) Begin(ctx context.Context, issuer, domain string, chosen Visibility) error {
 	if chosen != Unchosen && chosen != Public && chosen != Private {
 		return refusal.New(refusal.Invalid, `send {"visibility":"private"} or {"visibility":"public"}`,
 			"visibility must be private or public")
 	}
 	at := place{issuer, domain}
-	if kept := s.stored(at); kept != nil && len(kept.Keys) > 0 &&
-		(chosen == Unchosen || chosen == s.choice(at)) {
+	if chosen == Unchosen && len(s.Keys(issuer, domain)) > 0 {
 		return nil
 	}
 	// One change makes the key and the choice, so no event can be signed in between.
@@ -72,24 +80,41 @@ func (s *Service) Begin(ctx context.Context, issuer, domain string, chosen Visib
 			return err
 		}
 		kept.Visibility = chosen
-		// The earlier domains get the choice too, so that only the latest one is carried to the next domain.
-		states := restore.States{at.visibilityKey(): string(chosen)}
-		for _, earlier := range s.Domains(issuer) {
-			states[place{issuer, earlier}.visibilityKey()] = string(chosen)
-		}
-		return s.options.Revocations.Record(ctx, states)
+		return s.recordChoice(ctx, at, chosen)
 	})
 }
 
-// ChosePrivate reports whether any issuer has chosen private events for a domain.
-func (s *Service) ChosePrivate(domain string) bool {
-	var issuers []string
-	s.mu.RLock()
-	for issuer, d := range s.documents {
-		if d.Domains[domain] != nil {
-			issuers = append(issuers, issuer)
+// recordChoice writes a choice into the journal of revocations.
+func (s *Service) recordChoice(ctx context.Context, at place, chosen Visibility) error {
+	journal, key := s.options.Revocations, at.visibilityKey()
+	if journal.Doubts(key) { // the journal dates only changes
+		if err := journal.Record(ctx, restore.States{key: string(Private)}); err != nil {
+			return err
 		}
 	}
+	states := restore.States{key: string(chosen)}
+	if chosen == Private { // a return to an earlier domain must not publish events
+		for _, earlier := range s.Domains(at.issuer) {
+			states[place{at.issuer, earlier}.visibilityKey()] = string(Private)
+		}
+	}
+	return journal.Record(ctx, states)
+}
+
+// KeepsPrivate reports whether the node signs an issuer's events for a domain, or has done so, and keeps
+// new ones private. An issuer can have a key for a domain that is not its own, so the key must have been
+// used or published.
+func (s *Service) KeepsPrivate(issuer, domain string) bool {
+	kept := s.stored(place{issuer, domain})
+	isPublished := func(k storedKey) bool { return !k.Seen.IsZero() }
+	return kept != nil && (kept.Used || slices.ContainsFunc(kept.Keys, isPublished)) &&
+		s.Visibility(issuer, domain) == Private
+}
+
+// AnyKeepsPrivate is [Service.KeepsPrivate] for any issuer.
+func (s *Service) AnyKeepsPrivate(domain string) bool {
+	s.mu.RLock()
+	issuers := slices.Collect(maps.Keys(s.documents))
 	s.mu.RUnlock()
-	return slices.ContainsFunc(issuers, func(issuer string) bool { return s.Visibility(issuer, domain) == Private })
+	return slices.ContainsFunc(issuers, func(issuer string) bool { return s.KeepsPrivate(issuer, domain) })
 }

@@ -1,6 +1,7 @@
 package events_test
 
 import (
+	"bytes"
 	"path/filepath"
 	"testing"
 
@@ -8,17 +9,17 @@ import (
 	"mirnode/internal/serving/services/events"
 )
 
-func TestPrivateEventsStayPrivateAtTheNextDomain(t *testing.T) {
+func TestEventsArePrivateUnlessChosenPublic(t *testing.T) {
 	type step struct {
 		domain       string
 		chosen, want events.Visibility
 	}
 	const unchosen, public, private = events.Unchosen, events.Public, events.Private
 	for name, steps := range map[string][]step{
-		"private is carried over":       {{"a.test", private, private}, {"b.test", unchosen, private}, {"c.test", unchosen, private}},
-		"public is asked again":         {{"a.test", public, public}, {"b.test", unchosen, unchosen}},
-		"only the latest choice counts": {{"a.test", private, private}, {"b.test", public, public}, {"c.test", unchosen, unchosen}},
-		"back at a public domain":       {{"a.test", public, public}, {"b.test", private, private}, {"a.test", unchosen, private}},
+		"nothing is chosen":          {{"a.test", unchosen, private}, {"b.test", unchosen, private}},
+		"a choice stays":             {{"a.test", public, public}, {"a.test", unchosen, public}, {"a.test", private, private}},
+		"public is not carried over": {{"a.test", public, public}, {"b.test", unchosen, private}},
+		"back at a public domain":    {{"a.test", public, public}, {"b.test", private, private}, {"a.test", unchosen, private}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -36,9 +37,27 @@ func TestPrivateEventsStayPrivateAtTheNextDomain(t *testing.T) {
 					t.Errorf("after Begin(%s, %q), Visibility = %q, want %q", step.domain, step.chosen, got, step.want)
 				}
 			}
-			if got := s.Visibility("issuer_2", "b.test"); got != unchosen {
-				t.Errorf("another issuer's Visibility = %q, want none", got)
+			if got := s.Visibility("issuer_2", "b.test"); got != private {
+				t.Errorf("another issuer's Visibility = %q, want private", got)
 			}
 		})
+	}
+}
+
+// Earlier programs publish the events of a document that names no visibility.
+func TestTheDefaultIsStored(t *testing.T) {
+	kept := state{}
+	options := events.Options{Store: kept, KeyFile: filepath.Join(t.TempDir(), "master")}
+	s, err := events.Open(options)
+	if err == nil {
+		err = s.Begin(t.Context(), issuer, domain, events.Unchosen)
+	}
+	const member = `,"visibility":"private"`
+	if err != nil || !bytes.Contains(kept[issuer], []byte(member)) {
+		t.Fatalf("Begin stored %s (%v), want %s in it", kept[issuer], err, member)
+	}
+	kept[issuer] = bytes.Replace(kept[issuer], []byte(member), nil, 1)
+	if _, err := events.Open(options); err != nil || !bytes.Contains(kept[issuer], []byte(member)) {
+		t.Errorf("Open left %s (%v), want %s in it", kept[issuer], err, member)
 	}
 }
