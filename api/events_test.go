@@ -41,10 +41,14 @@ func (p *publisher) verifies(t testing.TB, domain string) {
 	}
 }
 
-// eventKeys sends a request about the keys, and returns those of the answer.
+// eventKeys sends a request about the keys, and returns those of the answer. A start chooses public events.
 func (s *seller) eventKeys(t testing.TB, method, path string) []map[string]any {
 	t.Helper()
-	w := s.send(t, method, "/issuers/"+s.id+"/events/key"+path, "")
+	body := ""
+	if method == "POST" && path == "" {
+		body = `{"visibility":"public"}`
+	}
+	w := s.send(t, method, "/issuers/"+s.id+"/events/key"+path, body)
 	if w.Code != 200 {
 		t.Fatalf("%s of the key for events%s = %d %s, want 200", method, path, w.Code, w.Body)
 	}

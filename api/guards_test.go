@@ -107,6 +107,8 @@ var guarded = []guardedRoute{
 	{"GET /events/:claimId", func(p *publisher, t *testing.T) (string, string) {
 		return "/events/" + p.newPrivateEvent(t, "4712"), ""
 	}},
+	{"GET /issuers/:issuerId/events/runs", own("/events/runs", "")},
+	{"POST /issuers/:issuerId/events/runs/:runId/undo", own("/events/runs/run_"+strings.Repeat("0", 32)+"/undo", "")},
 	{"POST /issuers/:issuerId/events/erase", own("/events/erase", `{"userExternalId":"4711"}`)},
 	{"DELETE /issuers/:issuerId/events/key", own("/events/key", "")},
 }

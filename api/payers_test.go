@@ -34,6 +34,7 @@ var protectedRoutes = map[string][]string{
 	"it withdraws consent": {"PATCH /links/:linkId", "DELETE /links/:linkId"},
 	"it deletes something": {
 		"DELETE /auth/account", "DELETE /orgs/:orgId", "DELETE /webhooks/:webhookId", "POST /issuers/:issuerId/events/erase",
+		"GET /issuers/:issuerId/events/runs", "POST /issuers/:issuerId/events/runs/:runId/undo",
 	},
 	"it logs somebody in": {
 		"POST /auth/magic-link", "POST /auth/magic-link/consume", "POST /auth/code", "POST /auth/passkey/options",

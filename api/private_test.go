@@ -19,7 +19,7 @@ func TestPrivateEventsAndSwitching(t *testing.T) {
 	f := newFixture(t, unlimited)
 	shop := f.partner(t, "boots.example")
 	keys := "/issuers/" + shop.id + "/events/key"
-	answered(t, "no choice", shop.post(t, keys, ""), 200, `"visibility":"public"`, `"warning":"your events are public`)
+	answered(t, "a start without a choice", shop.post(t, keys, ""), 200, `"visibility":"public"`) // the earlier one stays
 	answered(t, "a wrong choice", shop.post(t, keys, `{"visibility":"secret"}`), 400, "private or public")
 	open, hidden := event("4711", "account.created", at), event("4711", "transaction.completed", at)
 	answered(t, "a public event", shop.post(t, "/events", open), 201)

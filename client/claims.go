@@ -28,11 +28,12 @@ type Kept struct {
 	Key        *ClaimKey `json:"key,omitempty"`     // of a duplicate, which is not verified again
 
 	// Private is set for a private event, whose Receipt commits to the claim under Salt (64 hex
-	// digits). [Client.PrivateEvent] returns all three.
-	Private bool   `json:"private,omitempty"`
-	Salt    string `json:"salt,omitempty"`
+	// digits). The three come together, and [Client.PrivateEvent] returns them too.
+	Private bool            `json:"private,omitempty"`
+	Salt    string          `json:"salt,omitempty"`
+	Claim   json.RawMessage `json:"claim,omitempty"` // exactly as it was signed
 
-	// Warning is a sentence for people about a new event that may repeat a stored one.
+	// Warning is set only by nodes before 1.0, for a new event that may repeat a stored one.
 	Warning string `json:"warning,omitempty"`
 }
 
@@ -194,15 +195,15 @@ func (c *Client) submitBatch(ctx context.Context, claims [][]byte, o SubmitOptio
 		}
 		waiting = append(waiting, i)
 	}
-	return results, c.sendBatch(ctx, "/claims/batch", claims, waiting, results, o)
+	return results, c.sendBatch(ctx, Request{Path: "/claims/batch"}, claims, waiting, results, o)
 }
 
-// sendBatch sends the documents that wait, those that the node was too busy for also again, and enters
+// sendBatch posts the documents that wait with a request, those that the node was too busy for also again, and enters
 // their results.
 func (c *Client) sendBatch(
-	ctx context.Context, path string, documents [][]byte, waiting []int, results []BatchResult, o SubmitOptions,
+	ctx context.Context, r Request, documents [][]byte, waiting []int, results []BatchResult, o SubmitOptions,
 ) error {
-	r := Request{Method: http.MethodPost, Path: path}
+	r.Method = http.MethodPost
 	if o.NoReceipts {
 		r.Query = url.Values{"receipts": {"false"}}
 	}

@@ -166,6 +166,8 @@ type Request struct {
 	ContentType string // of Body; "": application/json
 	Body        []byte
 	MaxBytes    int64 // of the answer; 0: MaxAnswerBytes
+
+	run string // the value of RunHeader; "" for none
 }
 
 // sent returns the request in the form with which its answer is compared.
@@ -224,6 +226,9 @@ func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*ht
 	}
 	if r.ContentType != "" || r.Body != nil {
 		request.Header.Set("Content-Type", cmp.Or(r.ContentType, jsonType))
+	}
+	if r.run != "" {
+		request.Header.Set(RunHeader, r.run)
 	}
 	if c.options.APIKey != "" {
 		request.Header.Set(apiKeyHeader, c.options.APIKey)

@@ -56,6 +56,12 @@ type ErasureStatus struct {
 	// logged and no node knows the ID.
 	ErasedPrivate int  `json:"erasedPrivate,omitempty"`
 	Unlogged      bool `json:"unlogged,omitempty"`
+	// EarlierDomains has a status for each earlier domain of the issuer that had public claims about the
+	// user. Their Erased and Kept are included in those above. If one is Unlogged, the node could not sign
+	// for that domain, and has kept its claims.
+	EarlierDomains []ErasureStatus `json:"earlierDomains,omitempty"`
+	// Subject is set if claims of Domain about it were kept, so that the issuer can sign a request itself.
+	Subject string `json:"subject,omitempty"`
 }
 
 // Erasure returns the state of an erasure request. With peers set, the node also asks its peers.

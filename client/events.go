@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"iter"
 	"net/http"
@@ -17,7 +18,8 @@ type Event struct {
 }
 
 // SendEvents sends any number of events to the issuer's home, which makes claims of them, and yields
-// each one's result in order, as SubmitClaims does. It needs the issuer's API key.
+// each one's result in order, as SubmitClaims does. It needs the issuer's API key. The private
+// events of one call are a run, which [Client.UndoEvents] can remove.
 func (c *Client) SendEvents(
 	ctx context.Context, events iter.Seq[Event], o SubmitOptions,
 ) iter.Seq2[*BatchResult, error] {
@@ -32,6 +34,7 @@ func (c *Client) SendEvents(
 			}
 		}
 	}
+	request := Request{Path: "/events", run: rand.Text()}
 	return inBatches(documents, func(batch [][]byte) ([]BatchResult, error) {
 		results, waiting := make([]BatchResult, len(batch)), make([]int, 0, len(batch))
 		for i := range batch {
@@ -43,7 +46,7 @@ func (c *Client) SendEvents(
 			}
 			waiting = append(waiting, i)
 		}
-		return results, c.sendBatch(ctx, "/events", batch, waiting, results, o)
+		return results, c.sendBatch(ctx, request, batch, waiting, results, o)
 	})
 }
 

@@ -4,8 +4,10 @@ import (
 	"crypto"
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/json"
 	"strings"
+	"sync/atomic"
 
 	"mirnode/internal/base/strictjson"
 )
@@ -166,11 +168,18 @@ func signingFingerprint(signer crypto.Signer) (string, error) {
 			len(key), ed25519.PrivateKeySize)
 	}
 	// A signature with a public half that does not match reveals the private key.
-	if !ed25519.NewKeyFromSeed(key.Seed()).Equal(key) {
-		return "", refuse(KeyNotFound, hint, "the private key's public half does not match its seed")
+	if sum, last := sha256.Sum256(key), lastWholeKey.Load(); last == nil || *last != sum {
+		if !ed25519.NewKeyFromSeed(key.Seed()).Equal(key) {
+			return "", refuse(KeyNotFound, hint, "the private key's public half does not match its seed")
+		}
+		lastWholeKey.Store(&sum)
 	}
 	return Fingerprint(key.Public().(ed25519.PublicKey)), nil
 }
+
+// lastWholeKey is the hash of the last private key whose halves matched. Checking that takes as long as
+// signing, and one key usually signs many records in a row.
+var lastWholeKey atomic.Pointer[[sha256.Size]byte]
 
 // signMessage returns the signature of a message in base64url, by a key that signingFingerprint has
 // accepted. A signature that was made elsewhere is verified.

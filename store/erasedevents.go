@@ -37,8 +37,38 @@ func (s *Store) eventMark(c *protocol.Claim) []byte {
 	if metadata == "{}" {
 		metadata = ""
 	}
+	return s.markOfEvent(Event{Domain: c.Host(), Subject: c.Subject, Type: c.Type, At: c.Time()}, metadata)
+}
+
+func (s *Store) markOfEvent(e Event, metadata string) []byte {
 	return s.mark("event %s %s %s %d.%09d %s",
-		c.Host(), c.Subject, strings.ToLower(c.Type), c.Time().Unix(), c.Time().Nanosecond(), metadata)
+		e.Domain, e.Subject, strings.ToLower(e.Type), e.At.Unix(), e.At.Nanosecond(), metadata)
+}
+
+// ErasedEvents returns, for each event, the erasure of a public claim that stated it, or nil.
+func (s *Store) ErasedEvents(ctx context.Context, events []Event) ([]*ErasedError, error) {
+	return s.findMarks(ctx, len(events), func(i int) []byte { return s.markOfEvent(events[i], "") })
+}
+
+// findMarks returns the erasures under count marks.
+func (s *Store) findMarks(ctx context.Context, count int, markOf func(i int) []byte) ([]*ErasedError, error) {
+	erasures := make([]*ErasedError, count)
+	if !s.hasErasures() || count == 0 {
+		return erasures, nil
+	}
+	marks := make([][]byte, count)
+	for i := range marks {
+		marks[i] = markOf(i)
+	}
+	return erasures, s.view(ctx, func(tx kv.Tx) error {
+		if bucket := tx.Bucket(erasedEventsBucket); bucket != nil {
+			kv.Expect(bucket, marks...)
+			for i, mark := range marks {
+				erasures[i] = decodeTombstone(bucket.Get(mark))
+			}
+		}
+		return nil
+	})
 }
 
 // hasErasures reports whether anything was ever erased here. Until then nobody looks for marks.
@@ -53,25 +83,13 @@ func (s *Store) hasErasures() bool { return s.counts.erased.Load()+s.logs.tombst
 // made, and those of claims that were never held. When Erasures is shown such a claim, it writes
 // down the event and the subject's owner, as an erasure does. Errors are those of reading.
 func (s *Store) Erasures(ctx context.Context, claims ...*protocol.Claim) ([]*ErasedError, error) {
-	erasures := make([]*ErasedError, len(claims))
-	if !s.hasErasures() || len(claims) == 0 {
-		return erasures, nil
+	erasures, err := s.findMarks(ctx, len(claims), func(i int) []byte { return s.eventMark(claims[i]) })
+	if err != nil || !s.hasErasures() || len(claims) == 0 {
+		return erasures, err
 	}
-	marks, hashes := make([][]byte, len(claims)), make([][32]byte, len(claims))
+	hashes := make([][32]byte, len(claims))
 	for i, claim := range claims {
-		marks[i], hashes[i] = s.eventMark(claim), claim.RecordHash()
-	}
-	err := s.view(ctx, func(tx kv.Tx) error {
-		if bucket := tx.Bucket(erasedEventsBucket); bucket != nil {
-			kv.Expect(bucket, marks...)
-			for i, mark := range marks {
-				erasures[i] = decodeTombstone(bucket.Get(mark))
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
+		hashes[i] = claim.RecordHash()
 	}
 	tombstones, err := s.erasedByNotice(hashes)
 	for i := 0; err == nil && i < len(claims); i++ {

@@ -1,12 +1,10 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"mirnode/protocol"
@@ -18,7 +16,7 @@ import (
 )
 
 // A private claim is not a record. It has buckets of its own (package privatedb), no sequence among
-// the records and no index keys, so nothing outside this file can find, count, follow or mirror it.
+// the records and no index keys, so nothing outside the files private*.go can find, count, follow or mirror it.
 // The local log has only a commitment to it, which the same transaction writes.
 
 // HeldClaim is a claim that may be private.
@@ -63,8 +61,11 @@ func (s *Store) privateShelf(issuer string) uint64 { return beUint64(s.mark("iss
 
 // AppendPrivate stores up to MaxBatch verified claims of an issuer as private ones, and returns when
 // they and their commitments in the local log are safe on disk. An event is kept once, whatever key
-// signs it. Errors: ErrInvalid without a local log, and those of AppendClaim.
-func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []ClaimToAppend) ([]PrivateResult, error) {
+// signs it. The new claims belong to the run with this name, or to none for "". Errors: ErrInvalid without
+// a local log, and those of AppendClaim.
+func (s *Store) AppendPrivate(
+	ctx context.Context, issuer, run string, claims []ClaimToAppend,
+) ([]PrivateResult, error) {
 	if len(claims) > MaxBatch || s.logs.local.Load() == nil {
 		return nil, fmt.Errorf("%w: private claims need a local log, and batches of at most %d", ErrInvalid, MaxBatch)
 	}
@@ -85,6 +86,7 @@ func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []Claim
 		r.mirrored = append(r.mirrored, c.Claim)
 	}
 	shelf, events := s.privateShelf(issuer), s.privateEvents(r.mirrored)
+	earliest, latest := timeSpan(r.mirrored)
 	r.work = func(t *transaction) (refused, failed error) {
 		if err := s.localReady(); err != nil {
 			return err, nil
@@ -94,12 +96,13 @@ func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []Claim
 			return nil, err
 		}
 		db.Expect(events)
+		db.ExpectNew(shelf, len(items), earliest, latest)
 		for i := range items {
 			if results[i], err = t.appendPrivate(db, shelf, events[i], &items[i]); err != nil {
 				return nil, err
 			}
 		}
-		return nil, nil
+		return nil, t.addToRun(shelf, run, results)
 	}
 	answer := s.submit(ctx, r)
 	if answer.err != nil {
@@ -107,6 +110,15 @@ func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []Claim
 	}
 	s.provePrivate(context.WithoutCancel(ctx), results, answer.treeAppend)
 	return results, nil
+}
+
+// timeSpan returns the earliest and the latest time of some claims.
+func timeSpan(claims []*protocol.Claim) (earliest, latest time.Time) {
+	if len(claims) == 0 {
+		return earliest, latest
+	}
+	byTime := func(a, b *protocol.Claim) int { return a.Time().Compare(b.Time()) }
+	return slices.MinFunc(claims, byTime).Time(), slices.MaxFunc(claims, byTime).Time()
 }
 
 func (t *transaction) appendPrivate(
@@ -197,24 +209,6 @@ func (s *Store) viewPrivate(ctx context.Context, read func(privatedb.DB) error) 
 		}
 		return nil
 	})
-}
-
-// FindPrivate says for each claim whether its event is held as a private claim, or was erased.
-func (s *Store) FindPrivate(ctx context.Context, claims []*protocol.Claim) ([]PrivateResult, error) {
-	results := make([]PrivateResult, len(claims))
-	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
-		events := s.privateEvents(claims)
-		db.Expect(events)
-		for i, event := range events {
-			results[i] = s.knownPrivate(db, event)
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	s.provePrivate(ctx, results, nil)
-	return results, nil
 }
 
 // PrivateClaim returns one of an issuer's private claims. Errors: ErrNotFound, also if the claim is
@@ -359,135 +353,4 @@ func (s *Store) PrivatePage(
 		return page, "", nil
 	}
 	return page, s.indexKeys.Cursor(reached, c.digest()), nil
-}
-
-// TracePrivate returns the traces of an issuer's private claims about a subject (unless that is ""),
-// and of those with these sigHashes. others has the sigHashes that no private claim has or had.
-func (s *Store) TracePrivate(
-	ctx context.Context, issuer, subject string, sigHashes [][32]byte,
-) (traces []PrivateTrace, others [][32]byte, _ error) {
-	others = slices.Clone(sigHashes)
-	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
-		var states []privatedb.State
-		if subject != "" {
-			states = db.About(s.subjectMark(strings.ToLower(subject)))
-		}
-		shelf := s.privateShelf(issuer)
-		others = slices.DeleteFunc(others, func(sigHash [32]byte) bool {
-			state := db.StateByID(sigHash)
-			states = append(states, state)
-			return state.Erased() || state.Held() && state.Key.IndexKey == shelf
-		})
-		for _, state := range states {
-			if state.Held() && state.Key.IndexKey == shelf {
-				traces = append(traces, s.tracePrivate(db, state))
-			}
-		}
-		return nil
-	})
-	return traces, others, err
-}
-
-// tracePrivate returns the trace of an event that is held.
-func (s *Store) tracePrivate(db privatedb.DB, state privatedb.State) PrivateTrace {
-	trace := PrivateTrace{Event: state.Event, At: s.options.Now()}
-	if claim, err := db.Claim(state.Key); err == nil { // damage must not stand in the way of an erasure
-		trace.Domain = claim.Host()
-	}
-	return trace
-}
-
-// TraceAnyPrivate returns the trace of a private claim, whichever issuer it belongs to. Errors:
-// ErrNotFound, or an *ErasedError.
-func (s *Store) TraceAnyPrivate(ctx context.Context, sigHash [32]byte) (trace PrivateTrace, _ error) {
-	missing := ErrNotFound
-	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
-		if state := db.StateByID(sigHash); state.Held() {
-			trace, missing = s.tracePrivate(db, state), nil
-		} else if state.Erased() {
-			missing = &ErasedError{Reason: privateReason, At: state.ErasedAt}
-		}
-		return nil
-	})
-	return trace, cmp.Or(err, missing)
-}
-
-// PurgePrivate erases the private claims of some issuers, and those of every domain for which
-// causeOf returns a cause. It reads all private claims, a batch at a time. It returns how many it
-// has erased for each issuer or cause, even after an error.
-func (s *Store) PurgePrivate(
-	ctx context.Context, issuers []string, causeOf func(domain string) string,
-) (erased map[string]int, _ error) {
-	shelves := make(map[uint64]string)
-	for _, issuer := range issuers {
-		shelves[s.privateShelf(issuer)] = issuer
-	}
-	erased = make(map[string]int)
-	var after privatedb.Event
-	for {
-		var states []privatedb.State
-		found := make(map[string][]PrivateTrace)
-		err := s.viewPrivate(ctx, func(db privatedb.DB) error {
-			states = db.StatesAfter(after, MaxBatch)
-			for _, state := range db.ExpectHeld(states) {
-				trace, cause := s.tracePrivate(db, state), shelves[state.Key.IndexKey]
-				if cause == "" {
-					kv.Call(func() { cause = causeOf(trace.Domain) })
-				}
-				if cause != "" {
-					found[cause] = append(found[cause], trace)
-				}
-			}
-			return nil
-		})
-		if err != nil || len(states) == 0 {
-			return erased, err
-		}
-		for cause, traces := range found {
-			count, err := s.ErasePrivate(ctx, traces)
-			if erased[cause] += count; err != nil {
-				return erased, err
-			}
-		}
-		after = states[len(states)-1].Event
-	}
-}
-
-// ErasePrivate deletes private claims with their salts, so that their commitments can no longer be
-// opened here, and keeps their events from coming back even if they are not held. It logs nothing,
-// and returns how many claims it deleted. Errors are those of writing.
-func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased int, _ error) {
-	for batch := range slices.Chunk(traces, MaxBatch) {
-		events := make([]privatedb.Event, len(batch))
-		for i := range batch {
-			events[i] = batch[i].Event
-		}
-		r, deleted := &request{weight: len(batch), waitForResult: true}, 0
-		r.work = func(t *transaction) (refused, failed error) {
-			db, err := privatedb.Create(t.tx)
-			if err != nil {
-				return nil, err
-			}
-			db.Expect(events)
-			deleted = 0
-			for _, trace := range batch {
-				state := db.State(trace.Event)
-				if state.Erased() {
-					continue
-				}
-				if t.changed = true; state.Held() {
-					deleted++
-				}
-				if err := db.Erase(state, trace.Domain, trace.At); err != nil {
-					return nil, err
-				}
-			}
-			return nil, nil
-		}
-		if err := s.submit(ctx, r).err; err != nil {
-			return erased, err
-		}
-		erased += deleted
-	}
-	return erased, nil
 }

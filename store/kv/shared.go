@@ -1,6 +1,10 @@
 package kv
 
-import "errors"
+import (
+	"bytes"
+	"errors"
+	"math"
+)
 
 // ErrUnavailable is wrapped by the errors of a database server. They pass, and are no damage.
 var ErrUnavailable = errors.New("the database is not available")
@@ -49,4 +53,22 @@ func SeekWithin(c Cursor, key []byte, n int) (found, value []byte) {
 		return c.SeekWithin(key, n)
 	}
 	return c.Seek(key)
+}
+
+// EachPrefixed passes the keys that begin with each of some prefixes to visit, in ascending order and with
+// the prefix's index. The prefixes must be equally long. A server sends all keys in one round trip.
+func EachPrefixed(b Bucket, prefixes [][]byte, visit func(i int, key, value []byte)) {
+	server, can := b.(interface {
+		SeekMany(keys [][]byte, n, most int, found func(i int, key, value []byte))
+	})
+	if can && len(prefixes) > 0 {
+		server.SeekMany(prefixes, len(prefixes[0]), math.MaxInt32, visit)
+		return
+	}
+	cursor := b.Cursor()
+	for i, prefix := range prefixes {
+		for k, v := cursor.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
+			visit(i, k, v)
+		}
+	}
 }

@@ -8,9 +8,17 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
+)
+
+const (
+	// unsignedPerSubmission is how many known, erased or invalid rows count as one submission.
+	unsignedPerSubmission = 50
+	// maxRunBytes bounds the name of a run.
+	maxRunBytes = 128
 )
 
 // sendEvents is POST /events and POST /v1/events: one event, or up to wire.MaxBatch. Each becomes a
@@ -54,30 +62,64 @@ func (a *API) sendEvents(c *gin.Context) error {
 func (a *API) answerEvents(
 	c *gin.Context, sender *partner.Sender, body []byte, query *eventQuery, ignored []string,
 ) error {
-	receipts := query.receipts
 	rows, form, err := readEvents(body, c.Request.Header.Get("Content-Type"), query)
 	if err != nil {
 		return err
 	}
-	if form == oneEvent {
-		ctx, cancel := context.WithTimeout(c.Request.Context(), a.Limit.Work.Deadline)
-		defer cancel()
-		item, err := sender.Send(ctx, rows[0])
-		if err != nil {
-			return err
-		}
-		return a.writeSubmitted(c, item, receipts, ignored...)
+	request := partner.Request{
+		Rows: rows, List: form != oneEvent, Run: c.GetHeader(client.RunHeader), Receipts: query.receipts,
+		Charge: func(fresh int) error { return a.chargeRows(c, fresh, len(rows)-fresh) },
 	}
-	if len(rows) > 1 { // the first was counted with the request
-		if err := a.Wire.Charge(c, a.Limit.Submit, len(rows)-1); err != nil {
-			return err
-		}
+	if len(request.Run) > maxRunBytes {
+		return wire.BadRequest("use a random name, such as a UUID",
+			"the header %s is longer than %d bytes", client.RunHeader, maxRunBytes)
+	}
+	if form == oneEvent {
+		return a.answerEvent(c, sender, request, ignored)
 	}
 	if err := wire.SetWriteDeadline(c, time.Now().Add(a.Limit.Work.BatchDeadline+batchAnswerTime)); err != nil {
 		return err
 	}
-	a.writeResults(c, sender.SendBatch(c.Request.Context(), rows), form != eventLines, receipts)
-	return nil
+	items, err := sender.Send(c.Request.Context(), request)
+	if err == nil {
+		a.writeResults(c, items, form != eventLines, query.receipts)
+	}
+	return err
+}
+
+func (a *API) answerEvent(c *gin.Context, sender *partner.Sender, request partner.Request, ignored []string) error {
+	ctx, cancel := context.WithTimeout(c.Request.Context(), a.Limit.Work.Deadline)
+	defer cancel()
+	items, err := sender.Send(ctx, request)
+	if err != nil {
+		return err
+	}
+	if items[0].Err != nil {
+		return items[0].Err
+	}
+	return a.writeSubmitted(c, &items[0], request.Receipts, ignored...)
+}
+
+// chargeRows counts the rows of a list against the client's budget: those that are signed, and the others.
+func (a *API) chargeRows(c *gin.Context, signed, unsigned int) error {
+	cost := signed + (unsigned+unsignedPerSubmission-1)/unsignedPerSubmission
+	if cost <= 1 { // the first was counted with the request
+		return nil
+	}
+	return a.Wire.Charge(c, a.Limit.Submit, cost-1)
+}
+
+// listRuns is GET /issuers/{issuerId}/events/runs.
+func (a *API) listRuns(c *gin.Context, id string) (any, error) {
+	return a.Events.Runs(c.Request.Context(), id)
+}
+
+// undoRun is POST /issuers/{issuerId}/events/runs/{runId}/undo.
+func (a *API) undoRun(c *gin.Context, id string) (any, error) {
+	if err := a.Wire.NoBody(c); err != nil {
+		return nil, err
+	}
+	return a.Events.Undo(c.Request.Context(), id, c.Param("runId"))
 }
 
 // findEvents is GET /events: the claims of the issuer's domain, as GET /claims has them, and the

@@ -17,7 +17,7 @@ func Reads(method string) bool {
 
 var (
 	allowHeaders = []string{
-		"Accept, Cache-Control, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, X-Api-Key",
+		"Accept, Cache-Control, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Mir-Run, X-Api-Key",
 	}
 	maxAge = []string{"86400"}
 )

@@ -41,6 +41,8 @@ var echoes = []struct {
 	{"GET /issuers/*/assertions", "issuerId", segment(2)},
 	{"* /issuers/*/events/key", "issuerId", segment(2)},
 	{"POST /issuers/*/events/key/rotate", "issuerId", segment(2)},
+	{"GET /issuers/*/events/runs", "issuerId", segment(2)},
+	{"POST /issuers/*/events/runs/*/undo", "runId", segment(5)},
 	{"POST /issuers/*/keys", "key.fingerprint", sentKey},
 	{"POST /issuers/*/keys/*/revoke", "key.fingerprint", segment(4)},
 	{"PATCH /issuers/*/signing-keys/*", "fingerprint", segment(4)},

@@ -5,10 +5,14 @@
 //	private claims  shelf (8), time and sequence (16) → salt (32), the claim in its envelope
 //	private events  [Event] (32) → 1 and the claim's key; or 2, the time of its erasure (8), its domain
 //	private ids     the first 16 bytes of a sigHash → Event
+//	private runs    shelf (8), the complement of a sequence (8) → see [Part]
 //
 // A shelf is a keyed hash of an issuer's ID. Time and sequence are an [indexkey.Sort], so an issuer's
 // claims are in the order of every list of claims, newest first. The first private claim creates
-// the buckets.
+// the first three buckets, and the first run creates the last.
+//
+// An erased user has an Event whose second half is a fixed mark of the domain. Its value is that of an
+// erased event without a domain.
 //
 // A [DB] belongs to one transaction. The claims that it returns outlive the transaction.
 package privatedb
@@ -182,6 +186,19 @@ func (db DB) StatesAfter(after Event, limit int) (states []State) {
 // About returns the states of a subject's events. subject is the subject's keyed hash.
 func (db DB) About(subject []byte) []State { return slices.Collect(db.states(subject)) }
 
+// AboutEach passes the states of several subjects' events to visit, with the subject's index.
+func (db DB) AboutEach(subjects [][]byte, visit func(i int, s State)) {
+	prefixes := make([][]byte, len(subjects))
+	for i, subject := range subjects {
+		prefixes[i] = subject[:markBytes]
+	}
+	kv.EachPrefixed(db.events, prefixes, func(i int, key, value []byte) {
+		if len(key) == len(Event{}) {
+			visit(i, decodeState(Event(key), value))
+		}
+	})
+}
+
 // KeysAbout returns the keys of a subject's claims, in ascending order.
 func (db DB) KeysAbout(subject []byte) (keys []indexkey.Key) {
 	for state := range db.states(subject) {
@@ -286,6 +303,51 @@ func (db DB) Put(shelf uint64, event Event, r *envelope.Record, salt, encoded []
 		db.events.Put(event[:], key.AppendTo([]byte{tagHeld})),
 		db.ids.Put(r.IDHash[:markBytes], event[:]),
 	)
+}
+
+// minPacked is the least number of claims for which [DB.ExpectNew] fills pages.
+const minPacked = 100
+
+// ExpectNew prepares for claims of a shelf that happened between two times. If they are many, and no claim
+// of the shelf lies among them, it has their pages filled. That is the case in a list that is sorted by
+// time. Scattered claims would split each full page again.
+func (db DB) ExpectNew(shelf uint64, count int, earliest, latest time.Time) {
+	if count < minPacked {
+		return
+	}
+	for key := range db.Shelf(indexkey.Key{IndexKey: shelf, At: indexkey.At(latest, indexkey.MaxSequence)}) {
+		if key.At.Time().After(earliest) {
+			return
+		}
+		break
+	}
+	kv.Ascending(db.claims)
+}
+
+// Remove deletes claims without a trace, so that their events can be stored again. It returns how many
+// it has deleted, and leaves those that are damaged, since only a claim names its other rows.
+func (db DB) Remove(keys []indexkey.Key) (removed int, _ error) {
+	db.ExpectClaims(keys)
+	var readable []indexkey.Key
+	var ids [][]byte
+	for _, key := range keys {
+		if claim, err := db.Claim(key); err == nil {
+			readable, ids = append(readable, key), append(ids, claim.IDHash[:markBytes])
+		}
+	}
+	kv.Expect(db.ids, ids...)
+	events := make([][]byte, len(ids))
+	for i, id := range ids {
+		events[i] = bytes.Clone(db.ids.Get(id))
+	}
+	kv.Expect(db.events, events...)
+	for i, key := range readable {
+		err := errors.Join(db.claims.Delete(key.AppendTo(nil)), db.ids.Delete(ids[i]), db.events.Delete(events[i]))
+		if err != nil {
+			return 0, err
+		}
+	}
+	return len(readable), nil
 }
 
 // Erase deletes an event's claim, if it has one, and marks the event as erased.

@@ -15,7 +15,6 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -46,18 +45,14 @@ func newRequestCommand() *cobra.Command {
 			if (order.User != "" || order.Subject != "") == (len(args) > 0) || order.User != "" && order.Subject != "" {
 				return errors.New("say what to erase with one of --user, --subject and claim IDs")
 			}
-			request := requestAtHome
-			if cli.Flag(cmd, "key") != "" || cli.Flag(cmd, "domain") != "" {
-				request = requestWithKey
+			if cli.Flag(cmd, "key") == "" && cli.Flag(cmd, "domain") == "" {
+				return requestAtHome(cmd, order, patience)
 			}
-			node, id, err := request(cmd, order)
+			node, id, err := requestWithKey(cmd, order)
 			if err != nil {
 				return err
 			}
-			if id == "" { // the order named only private events
-				return nil
-			}
-			cli.Note(cmd, "The request is logged. To check on it later, run: mir erasure status %s", cli.Printable(id))
+			noteLogged(cmd, id)
 			return report(cmd, node, id, patience)
 		},
 	}
@@ -69,50 +64,6 @@ func newRequestCommand() *cobra.Command {
 	keyfile.AddPassphraseFileFlag(cmd)
 	issuer.AddIssuerFlags(cmd)
 	return cmd
-}
-
-// requestAtHome has the issuer's home sign the request. The ID is "" if none had to be logged.
-func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Client, id string, _ error) {
-	identity, home, err := issuer.Home(cmd, true)
-	if err != nil {
-		return nil, "", err
-	}
-	api, err := home.Node()
-	if err != nil {
-		return nil, "", err
-	}
-	status, err := api.EraseEvents(cmd.Context(), identity.IssuerID, order)
-	if err != nil {
-		return nil, "", home.Explain(err)
-	}
-	foundNothing := status.State == client.ErasureApplied && status.ErasedPrivate+status.Erased+status.Kept == 0
-	if foundNothing {
-		warnOfNoEvents(cmd, order)
-	}
-	if !status.Unlogged {
-		if status.ErasedPrivate > 0 {
-			cli.Note(cmd, "The node has erased %s.", amount.Count(status.ErasedPrivate, "private event"))
-		}
-		return home, status.ID, nil
-	}
-	if cli.WantsJSON(cmd) {
-		return home, "", cli.PrintJSON(cmd, status)
-	}
-	if foundNothing {
-		return home, "", cli.Print(cmd, "Nothing was erased, and no request was logged.\n")
-	}
-	return home, "", cli.Print(cmd, "The node has erased %s. It found no public claims, so no request was logged.\n",
-		amount.Count(status.ErasedPrivate, "private event"))
-}
-
-// warnOfNoEvents follows an order that has erased nothing, which usually means that an ID was mistyped.
-func warnOfNoEvents(cmd *cobra.Command, order client.ErasureOrder) {
-	if len(order.Claims) > 0 {
-		cli.Note(cmd, "warning: no events were found with these claim IDs. They may have been erased before.")
-		return
-	}
-	cli.Note(cmd, "warning: no events were found for this ID. Is it written exactly as in your events, with the same "+
-		"capitals? The events may also have been erased before, or be public ones of an earlier domain.")
 }
 
 // requestWithKey signs the request here, and submits it to any node.
@@ -188,4 +139,8 @@ func newDraft(
 		cli.Note(cmd, "warning: this node has no claim of %s about the subject. Check the subject.", domain)
 	}
 	return draft, nil
+}
+
+func noteLogged(cmd *cobra.Command, id string) {
+	cli.Note(cmd, "The request is logged. To check on it later, run: mir erasure status %s", cli.Printable(id))
 }

@@ -1,6 +1,7 @@
 package erasure
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -50,41 +51,52 @@ func newStatusCommand() *cobra.Command {
 
 // report prints the state of a request, once it has spread or the patience is over.
 func report(cmd *cobra.Command, node *cli.Client, id string, patience time.Duration) error {
+	status, raw, err := await(cmd, node, id, patience)
+	if err != nil {
+		return err
+	}
+	if cli.WantsJSON(cmd) {
+		err = cli.PrintRaw(cmd, raw)
+	} else {
+		err = printNodes(cmd, status)
+	}
+	return cmp.Or(err, verdict(status.ErasureProgress))
+}
+
+// await returns the state of a request, once it has spread or the patience is over.
+func await(
+	cmd *cobra.Command, node *cli.Client, id string, patience time.Duration,
+) (_ *client.ErasureStatus, raw []byte, _ error) {
 	for end := time.Now().Add(patience); ; {
 		status, raw, err := cli.Get[client.ErasureStatus](node, "/erasures/"+id+"?peers=true")
 		if err != nil {
-			return err
+			return nil, nil, err
 		}
-		nodes := append([]client.ErasureProgress{status.ErasureProgress}, status.Peers...)
 		soon := func(p client.ErasureProgress) bool {
 			return p.State == client.ErasureUnknown || p.State == client.ErasureWaiting && p.DueAt.Before(end) ||
 				p.State == client.ErasureUnsupported && time.Since(status.AppliedAt) < noticeTime
 		}
-		if slices.ContainsFunc(nodes, soon) && time.Now().Before(end) {
-			if !cli.Sleep(cmd.Context(), pollEvery) {
-				return cli.ErrInterrupted
-			}
-			continue
+		if !slices.ContainsFunc(nodesOf(status), soon) || !time.Now().Before(end) {
+			return status, raw, nil
 		}
-		if cli.WantsJSON(cmd) {
-			err = cli.PrintRaw(cmd, raw)
-		} else {
-			err = printNodes(cmd, nodes, status.MorePeers)
+		if !cli.Sleep(cmd.Context(), pollEvery) {
+			return nil, nil, cli.ErrInterrupted
 		}
-		if err != nil {
-			return err
-		}
-		return verdict(status.ErasureProgress)
 	}
 }
 
-func printNodes(cmd *cobra.Command, nodes []client.ErasureProgress, more int) error {
+// nodesOf returns the progress at the node that was asked, followed by that at its peers.
+func nodesOf(status *client.ErasureStatus) []client.ErasureProgress {
+	return append([]client.ErasureProgress{status.ErasureProgress}, status.Peers...)
+}
+
+func printNodes(cmd *cobra.Command, status *client.ErasureStatus) error {
 	var rows [][]string
-	for _, p := range nodes {
+	for _, p := range nodesOf(status) {
 		rows = append(rows, []string{cli.OrDash(p.Node), p.State, explain(p)})
 	}
-	if more > 0 {
-		cli.Note(cmd, "The node did not ask %s.", amount.Count(more, "further peer"))
+	if status.MorePeers > 0 {
+		cli.Note(cmd, "The node did not ask %s.", amount.Count(status.MorePeers, "further peer"))
 	}
 	return cli.PrintTable(cmd, "NODE\tSTATE\tDETAILS", rows)
 }

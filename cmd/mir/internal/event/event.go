@@ -17,7 +17,7 @@ import (
 // NewCommand returns `mir events`.
 func NewCommand() *cobra.Command {
 	return cli.Group("events", "Send your users' events, which the issuer's home signs for your domain",
-		newSendCommand(), newListCommand(), newShowCommand(), log.NewEventVerifyCommand())
+		newSendCommand(), newListCommand(), newShowCommand(), newUndoCommand(), log.NewEventVerifyCommand())
 }
 
 func newListCommand() *cobra.Command {

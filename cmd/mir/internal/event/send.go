@@ -27,7 +27,7 @@ func newSendCommand() *cobra.Command {
 			"occurredAt, or JSON objects with these members. --columns says what the list calls them, and other\n" +
 			"columns are not sent. For an export from Shopify, WooCommerce, Stripe, PayPal, Square or Magento,\n" +
 			"the command proposes the options. If the rows differ in their status, choose them with --status. A\n" +
-			"claim is permanent, so check a new export with --dry-run first. At a terminal, the command\n" +
+			"public claim is permanent, so check a new export with --dry-run first. At a terminal, the command\n" +
 			"shows the columns that divide the events into groups, and asks before it sends them.\n" +
 			"docs/reference/event-lists.md describes all the rules.\n\n" +
 			"Guests, totals, further line items of an order, purchases with a negative amount, and events that\n" +
@@ -80,12 +80,12 @@ type sending struct {
 	meter *cli.Meter
 	list  *claim.SentEvents
 
-	pending []*claim.SentEvent // have no result yet
-	readErr error              // ends the list
-	reasons cli.Reasons
-	warned  bool // the node's first warning has been shown
-	repeats cli.Repeats
-	seed    maphash.Seed // for the IDs of events
+	pending  []*claim.SentEvent // have no result yet
+	readErr  error              // ends the list
+	reasons  cli.Reasons
+	undoable bool // the list has stored a private event
+	repeats  cli.Repeats
+	seed     maphash.Seed // for the IDs of events
 
 	done, made, known, refused, waiting int
 	ordinary                            int // rows without an event, such as those of guests
@@ -222,7 +222,7 @@ func (s *sending) report(r *client.BatchResult) error {
 		s.known++
 	case r.Err() == nil:
 		s.made++
-		s.warn(event, r.Warning)
+		s.undoable = s.undoable || r.Private
 	case r.Status == http.StatusGone:
 		s.left++
 		s.erased.Add("", &cli.Fault{Message: event.Where + ": this event was erased",
@@ -235,17 +235,6 @@ func (s *sending) report(r *client.BatchResult) error {
 		s.explain(event, r)
 	}
 	return nil
-}
-
-// warn shows the node's first warning at once, so that the person can still stop a long list.
-func (s *sending) warn(event *claim.SentEvent, warning string) {
-	if warning == "" || s.warned {
-		return
-	}
-	s.warned = true
-	s.meter.Clear()
-	cli.Note(s.cmd, "Warning: %s: %s. Other events in the list may have the same problem.",
-		event.Where, cli.Printable(warning))
 }
 
 // explain takes down why an event has no claim.
@@ -265,10 +254,13 @@ func (s *sending) summarise(ended, advice string) {
 	s.meter.Clear()
 	s.list.Print(s.cmd)
 	if s.left > 0 {
-		cli.Note(s.cmd, "Left out %s: an erased event is never published again.", amount.Count(s.left, "erased event"))
+		cli.Note(s.cmd, "Left out %s: an erased event is never stored again.", amount.Count(s.left, "erased event"))
 		s.erased.Print(s.cmd)
 	}
 	s.repeats.Print(s.cmd, "event", repeatAdvice)
 	s.reasons.Print(s.cmd)
+	if s.undoable {
+		cli.Note(s.cmd, "If this list was wrong, run: mir events undo --run last")
+	}
 	cli.Note(s.cmd, "%s%s%s", ended, s.summary(s.meter.Seconds()), advice)
 }

@@ -40,7 +40,7 @@ func TestAPurgeErasesPrivateEvents(t *testing.T) {
 			must(t, err)
 			batch, shop.claims = append(batch, store.ClaimToAppend{Claim: claim}), append(shop.claims, claim)
 		}
-		_, err := s.AppendPrivate(ctx, shop.issuer, batch)
+		_, err := s.AppendPrivate(ctx, shop.issuer, "", batch)
 		must(t, err)
 	}
 
@@ -56,7 +56,11 @@ func TestAPurgeErasesPrivateEvents(t *testing.T) {
 		}
 	}
 	for _, shop := range shops {
-		results, err := s.FindPrivate(ctx, shop.claims)
+		var sent []store.Event
+		for _, c := range shop.claims {
+			sent = append(sent, store.Event{Domain: c.Host(), Subject: c.Subject, Type: c.Type, At: c.Time()})
+		}
+		results, err := s.FindPrivate(ctx, sent)
 		must(t, err)
 		for _, result := range results {
 			if _, gone := errors.AsType[*store.ErasedError](result.Err); gone != shop.purged || result.Duplicate == gone {

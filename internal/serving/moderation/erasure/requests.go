@@ -244,6 +244,27 @@ func (q *Requests) Erased(claim *protocol.Claim) *store.ErasedError {
 	return nil
 }
 
+// ErasedSubject returns the erasure of a domain's event about a subject, if a request in force names the
+// subject and was issued at or after the event's time. It is for the node that would sign the event, so
+// it does not matter which key has signed the request.
+func (q *Requests) ErasedSubject(domain, subject string, at time.Time) *store.ErasedError {
+	if q == nil {
+		return nil
+	}
+	var naming []*request
+	q.mu.RLock()
+	if named := q.domains[domain]; named != nil {
+		naming = slices.Clone(named[protocol.ErasureTag(domain, subject)])
+	}
+	q.mu.RUnlock()
+	for _, r := range naming {
+		if !at.Truncate(time.Millisecond).After(r.Issued) && q.inForce(r) && !q.awaitsPeers(r) {
+			return &store.ErasedError{Reason: r.reason(), At: q.dueAt(r)}
+		}
+	}
+	return nil
+}
+
 // Stored has the Worker erase a claim that was just stored, if a request covers it. That happens when
 // the request arrives after [Requests.Erased] was asked, and before the claim reaches the disk.
 func (q *Requests) Stored(claim *protocol.Claim) {

@@ -9,8 +9,8 @@
 //  1. Domain. The domain must not be blocked, and a partner may submit the claims of its own
 //     domains only.
 //  2. Known. A claim that the local log already has is answered with its receipt. It is not
-//     verified again and costs nothing, so a client can safely repeat any request. So is a
-//     partner's event that the node holds as a private one.
+//     verified again and costs nothing, so a client can safely repeat any request. A partner's
+//     events are recognised before they are signed, by package partner.
 //  3. Erased. A claim that its domain has asked to have erased is refused. So is a partner's claim
 //     that states an erased event, before it uses any quota.
 //  4. Verify. The domain must publish the key, and the signature must hold.
@@ -123,15 +123,16 @@ type Sender struct {
 	Plan Plan
 	// EventsOf is the issuer whose events the claims are, or "" for claims that were submitted.
 	EventsOf string
-	// Private makes new events private ones.
+	// Private makes new events private ones, and Run names the run that they belong to, if any.
 	Private bool
+	Run     string
 }
 
 // Item is a claim and the answer to it.
 type Item struct {
 	Claim *protocol.Claim
 	// Err says why the claim was not accepted. An item that comes with an error, such as one that
-	// could not be parsed, needs no claim and keeps its error.
+	// could not be parsed, needs no claim and keeps its error. So does one that comes as a duplicate.
 	Err error
 
 	// These are set for a claim that was accepted.
@@ -142,14 +143,14 @@ type Item struct {
 	// Key is set for a claim that was already known, since its key may have ended after it was verified,
 	// and for a new one whose key has been reported as stolen.
 	Key client.ClaimKey
-	// Warning tells the sender about a likely mistake. The caller may set it for an accepted claim.
-	Warning string
+	// Repeats is the earlier item of the batch whose answer this one gets. The caller may set it, and
+	// AcceptBatch does so for the same claim.
+	Repeats *Item
 
 	provenance store.Provenance // how it was verified
 	held       bool             // the node has the claim from another node
 	charge     budget.Charge    // what it costs on disk
 	refund     func()           // gives that back; nil until it is charged
-	repeats    *Item            // the earlier item of the batch that has the same claim
 }
 
 // Accept takes one claim through the steps. The error is the item's.
@@ -171,7 +172,7 @@ func (in *Intake) AcceptBatch(ctx context.Context, from Sender, items []Item) {
 	r := request{Intake: in, from: from, batch: true, open: distinct(items)}
 	r.run(ctx, verifying)
 	for i := range items {
-		if item, first := &items[i], items[i].repeats; first != nil {
+		if item, first := &items[i], items[i].Repeats; first != nil {
 			item.Err, item.Record, item.Receipt, item.Duplicate = first.Err, first.Record, first.Receipt, true
 			item.Key, item.Salt = first.Key, first.Salt
 		}
@@ -184,11 +185,11 @@ func distinct(items []Item) []*Item {
 	seen := make(map[[32]byte]*Item, len(items))
 	for i := range items {
 		item := &items[i]
-		if item.Err != nil {
+		if item.Err != nil || item.Duplicate || item.Repeats != nil {
 			continue
 		}
 		hash := item.Claim.RecordHash()
-		if item.repeats = seen[hash]; item.repeats == nil {
+		if item.Repeats = seen[hash]; item.Repeats == nil {
 			seen[hash] = item
 			firsts = append(firsts, item)
 		}
@@ -207,7 +208,6 @@ type request struct {
 // run is the list of steps in the package comment. Verifications end with their own context.
 func (r *request) run(ctx, verifying context.Context) {
 	r.checkDomains()
-	r.findPrivate(ctx)
 	r.findKnown(ctx)
 	r.findRequested()
 	r.findErased(ctx)

@@ -2,6 +2,8 @@ package partner
 
 import (
 	"context"
+	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"net/netip"
 	"slices"
@@ -10,6 +12,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/erasure"
+	"mirnode/internal/serving/rules/private"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -26,8 +29,8 @@ type Erasures struct {
 	Now      func() time.Time
 }
 
-// Request erases the private events that an order names. For public claims it signs and logs an
-// erasure request for the issuer's domain, and returns its state here.
+// Request erases the private events that an order names. For public claims it signs and logs an erasure
+// request for each domain that has some, and returns the state of those requests here.
 func (e *Erasures) Request(
 	ctx context.Context, asker netip.Addr, issuer string, order client.ErasureOrder,
 ) (*client.ErasureStatus, error) {
@@ -42,44 +45,162 @@ func (e *Erasures) Request(
 		return nil, err
 	}
 	caller := &hosted.Caller{Issuer: issuer, Domain: domain}
-	erased, rest, err := e.erasePrivate(ctx, caller, order)
-	if err != nil {
-		return nil, err
+	if len(order.Claims) > 0 {
+		return e.eraseClaims(ctx, asker, caller, order.Claims)
 	}
-	earlier, err := e.eraseAtEarlierDomains(ctx, caller, order.User)
-	if err != nil {
-		return nil, err
-	}
-	erased += earlier
-	if rest == nil {
-		return e.unlogged(domain, erased), nil
-	}
-	status, err := e.logRequest(ctx, asker, caller, *rest)
-	if err == nil {
-		status.ErasedPrivate = erased
-	}
-	return status, err
+	return e.erasePerson(ctx, asker, caller, client.Person{User: order.User, Subject: order.Subject})
 }
 
-func (e *Erasures) logRequest(
-	ctx context.Context, asker netip.Addr, caller *hosted.Caller, order client.ErasureOrder,
-) (*client.ErasureStatus, error) {
-	issuer, domain := caller.Issuer, caller.Domain
-	if !e.Events.signsFor(caller) {
-		return nil, refusal.New(refusal.Forbidden,
-			"sign it with your own key: mir erasure request --key FILE --domain "+domain+" --subject SUBJECT",
-			"this node has no key of %s to sign the request with", domain)
+// eraseClaims logs no request for private events. A request is public, and would show that the domain had
+// these claims.
+func (e *Erasures) eraseClaims(
+	ctx context.Context, asker netip.Addr, caller *hosted.Caller, ids []string,
+) (status *client.ErasureStatus, err error) {
+	erased := 0
+	if e.Events.Private != nil {
+		sigHashes := make([][32]byte, len(ids))
+		for i, id := range ids {
+			if sigHashes[i], err = protocol.ParseClaimID(id); err != nil {
+				return nil, err
+			}
+		}
+		if erased, ids, err = e.Events.Private.EraseClaims(ctx, caller.Issuer, sigHashes); err != nil {
+			return nil, err
+		}
 	}
-	signer, key, err := e.Events.Service.Choose(ctx, issuer, domain, e.Events.lookUpFor(asker))
+	if len(ids) == 0 {
+		status = e.unlogged(caller.Domain)
+	} else {
+		draft := protocol.ErasureRequestDraft{Domain: caller.Domain, Claims: ids}
+		if status, err = e.logRequest(ctx, asker, caller.Issuer, draft); err != nil {
+			return nil, err
+		}
+	}
+	status.ErasedPrivate = erased
+	return status, nil
+}
+
+// erasePerson erases a person at the present domain and at the earlier ones. After an error it can be
+// called again.
+func (e *Erasures) erasePerson(
+	ctx context.Context, asker netip.Addr, caller *hosted.Caller, p client.Person,
+) (*client.ErasureStatus, error) {
+	subjects, err := e.Events.subjectsOf(caller, p)
 	if err != nil {
 		return nil, err
 	}
-	draft := protocol.ErasureRequestDraft{Domain: domain, Claims: order.Claims}
-	if len(order.Claims) == 0 {
-		draft.Subject, err = e.Events.subjectOf(caller, client.Person{User: order.User, Subject: order.Subject})
-		if err != nil {
+	release, err := e.Events.users.hold(ctx, subjects)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	erased, err := e.erasePrivate(ctx, caller.Issuer, subjects)
+	if err != nil {
+		return nil, err
+	}
+	var earlier []client.ErasureStatus
+	for _, subject := range subjects {
+		if subject.Domain == caller.Domain {
+			continue
+		}
+		if earlier, err = e.appendEarlier(ctx, asker, caller.Issuer, subject, earlier); err != nil {
 			return nil, err
 		}
+	}
+	status := e.unlogged(caller.Domain)
+	if subjects[0].Domain == caller.Domain {
+		if status, err = e.eraseAtPresentDomain(ctx, asker, caller.Issuer, subjects[0]); err != nil {
+			return nil, err
+		}
+	}
+	status.ErasedPrivate, status.EarlierDomains = erased, earlier
+	for i := range earlier {
+		status.Erased, status.Kept = status.Erased+earlier[i].Erased, status.Kept+earlier[i].Kept
+	}
+	return status, nil
+}
+
+// erasePrivate erases the private events about some subjects, and returns their number. The node does not
+// remember the customers of an issuer whose events it has never signed.
+func (e *Erasures) erasePrivate(ctx context.Context, issuer string, subjects []events.Subject) (erased int, _ error) {
+	if e.Events.Private == nil {
+		return 0, nil
+	}
+	hasEvents, err := e.Events.Private.Has(ctx, issuer)
+	if err != nil || !hasEvents && len(e.Events.Service.Domains(issuer)) == 0 {
+		return 0, err
+	}
+	for _, s := range subjects {
+		count, err := e.Events.Private.EraseSubject(ctx, private.Scope{Issuer: issuer, Domain: s.Domain,
+			Subject: s.Hash})
+		if erased += count; err != nil {
+			return erased, err
+		}
+	}
+	return erased, nil
+}
+
+// eraseAtPresentDomain logs a request, unless that would be the first public sign of a customer of a shop
+// with private events.
+func (e *Erasures) eraseAtPresentDomain(
+	ctx context.Context, asker netip.Addr, issuer string, s events.Subject,
+) (*client.ErasureStatus, error) {
+	public, err := e.Events.Private.PublicClaims(ctx, s.Domain, s.Hash)
+	if err != nil {
+		return nil, err
+	}
+	owner, err := e.Events.Private.Owner(ctx, s.Hash)
+	if err != nil {
+		return nil, err
+	}
+	isPrivateShop := slices.Contains(e.Events.Service.Domains(issuer), s.Domain) &&
+		e.Events.Service.Visibility(issuer, s.Domain) == events.Private
+	if e.Events.Private != nil && public == 0 && (owner == s.Domain || isPrivateShop) {
+		return e.unlogged(s.Domain), nil
+	}
+	return e.logRequest(ctx, asker, issuer, protocol.ErasureRequestDraft{Domain: s.Domain, Subject: s.Hash})
+}
+
+// appendEarlier logs a request for an earlier domain that has public claims about a subject, and appends
+// its state. If the node has no key that the domain still publishes, the state has the claims as kept.
+func (e *Erasures) appendEarlier(
+	ctx context.Context, asker netip.Addr, issuer string, s events.Subject, to []client.ErasureStatus,
+) ([]client.ErasureStatus, error) {
+	public, err := e.Events.Private.PublicClaims(ctx, s.Domain, s.Hash)
+	if err != nil || public == 0 {
+		return to, err
+	}
+	status, err := e.logRequest(ctx, asker, issuer, protocol.ErasureRequestDraft{Domain: s.Domain, Subject: s.Hash})
+	_, rejected := errors.AsType[*protocol.Error](err)
+	_, silent := errors.AsType[*protocol.UnreachableError](err)
+	if rejected || silent || refusal.Is(err, refusal.Forbidden) {
+		status, err = e.unlogged(s.Domain), nil
+		status.Kept, status.Subject = public, s.Hash
+	}
+	if err != nil {
+		return nil, err
+	}
+	return append(to, *status), nil
+}
+
+// logRequest signs a request with the issuer's key for the draft's domain, and logs it.
+func (e *Erasures) logRequest(
+	ctx context.Context, asker netip.Addr, issuer string, draft protocol.ErasureRequestDraft,
+) (*client.ErasureStatus, error) {
+	if len(e.Events.Service.Keys(issuer, draft.Domain)) == 0 {
+		what := "CLAIM-ID"
+		if draft.Subject != "" {
+			what = "--subject " + draft.Subject
+		}
+		return nil, refusal.New(refusal.Forbidden,
+			"sign it with the key that signed the claims, which `mir issuer events stop` saves: "+
+				"mir erasure request --key FILE --domain "+draft.Domain+" "+what,
+			"this node has no key of %s to sign the request with, so it has erased no public claims of that domain",
+			draft.Domain)
+	}
+	signer, key, err := e.Events.Service.Choose(ctx, issuer, draft.Domain, e.Events.lookUpFor(asker))
+	if err != nil {
+		return nil, err
 	}
 	if err := e.linkEarlierKeys(ctx, signer, key); err != nil {
 		return nil, err
@@ -91,7 +212,24 @@ func (e *Erasures) logRequest(
 	if err != nil {
 		return nil, err
 	}
-	return e.Reporter.Status(ctx, id, false)
+	status, err := e.Reporter.Status(ctx, id, false)
+	if err == nil && status.Kept > 0 {
+		status.Subject = draft.Subject
+	}
+	return status, err
+}
+
+// unlogged is the answer to an order that needed no erasure request. Every answer has an ID, so this
+// one gets a random one, which no node knows.
+func (e *Erasures) unlogged(domain string) *client.ErasureStatus {
+	var id [32]byte
+	_, _ = rand.Read(id[:]) // never fails
+	status := &client.ErasureStatus{
+		ID: "erasure_" + hex.EncodeToString(id[:]), Domain: domain, Unlogged: true,
+	}
+	status.Node, status.State = e.Reporter.Node, client.ErasureApplied
+	status.AppliedAt = e.Now().UTC().Truncate(time.Millisecond)
+	return status
 }
 
 // linkEarlierKeys logs the links that the key needs to erase what its predecessors signed. If one is

@@ -47,13 +47,15 @@ type Events struct {
 	Directory Directory
 	Standing  Standing
 	Keys      Keys
-	Claims    events.Claims
+	Claims    Claims
 	Intake    *intake.Intake
 	// Private is nil at a node that keeps no private events. Otherwise Intake must keep them too.
 	Private *private.Events
 	// Declarations logs the link to a new key, and KeyStatus knows revoked keys. Both may be nil.
 	Declarations *declaration.Service
 	KeyStatus    *keystatus.Index
+
+	users locks // of the subjects whose events are being sent or erased
 }
 
 // Domain returns the domain that an issuer has verified, in lower case.
@@ -85,86 +87,4 @@ func (e *Events) lookUpFor(client netip.Addr) events.Publishes {
 	return func(ctx context.Context, domain, fingerprint string) (bool, error) {
 		return e.Keys.Publishes(ctx, client, domain, fingerprint)
 	}
-}
-
-// Sender sends the events of one request.
-type Sender struct {
-	events *Events
-	issuer string
-	from   intake.Sender
-	signer *events.Signer
-	key    int // the place in the signer's Keys of the key that signs
-}
-
-// Sender checks that an issuer can send events now, and chooses the key that signs them. It is a
-// call of its own so that a request can be refused before its events are read.
-func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, plan intake.Plan) (*Sender, error) {
-	domain, err := e.DomainFor(ctx, issuer, hosted.ActionSendEvents)
-	if err != nil {
-		return nil, err
-	}
-	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(client))
-	if err != nil {
-		return nil, e.explainSilence(err, issuer, domain)
-	}
-	if e.KeyStatus.Revoked(domain, signer.Keys[key].Fingerprint) {
-		return nil, refusal.New(refusal.Forbidden, replaceRevoked(issuer),
-			"the key that signs the events of %s has been revoked", domain)
-	}
-	from := intake.Sender{
-		Client: client, Plan: plan, EventsOf: issuer, Private: e.Service.Visibility(issuer, domain) == events.Private,
-	}
-	if from.Private && e.Private == nil {
-		return nil, errNoPrivateEvents
-	}
-	return &Sender{events: e, issuer: issuer, from: from, signer: signer, key: key}, nil
-}
-
-// Row is one event of a request, or the reason why it could not be read.
-type Row struct {
-	Event events.Event
-	Err   error
-}
-
-// Send makes a claim of one event, and has it accepted like a submitted claim.
-func (s *Sender) Send(ctx context.Context, row Row) (*intake.Item, error) {
-	release := s.hold()
-	defer release()
-	claim, err := s.claim(ctx, row)
-	if err != nil {
-		return nil, s.signer.Explain(err, s.key)
-	}
-	item, err := s.events.Intake.Accept(ctx, s.from, claim)
-	s.warnOfNearDuplicates(ctx, item)
-	return item, s.signer.Explain(err, s.key)
-}
-
-// SendBatch is [Sender.Send] for several events. It returns an item for each row, in the same order.
-func (s *Sender) SendBatch(ctx context.Context, rows []Row) []intake.Item {
-	release := s.hold()
-	defer release()
-	items := make([]intake.Item, len(rows))
-	for i, row := range rows {
-		items[i].Claim, items[i].Err = s.claim(ctx, row)
-	}
-	s.events.Intake.AcceptBatch(ctx, s.from, items)
-	answered := make([]*intake.Item, len(items))
-	for i := range items {
-		items[i].Err = s.signer.Explain(items[i].Err, s.key)
-		answered[i] = &items[i]
-	}
-	s.warnOfNearDuplicates(ctx, answered...)
-	return items
-}
-
-// hold keeps the domain's other keys from signing until the claims are stored.
-func (s *Sender) hold() (release func()) {
-	return s.events.Service.Hold(s.issuer, s.signer.Domain, s.signer.Keys[s.key].Fingerprint)
-}
-
-func (s *Sender) claim(ctx context.Context, row Row) (*protocol.Claim, error) {
-	if row.Err != nil {
-		return nil, row.Err
-	}
-	return s.signer.Claim(ctx, s.events.Claims, row.Event, s.key)
 }

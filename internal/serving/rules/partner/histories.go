@@ -35,18 +35,18 @@ type Access interface {
 func (h *Histories) Ask(
 	ctx context.Context, caller *hosted.Caller, p client.Person, plan intake.Plan, access Access,
 ) (*client.History, error) {
-	subject, err := h.Events.subjectOf(caller, p)
+	subjects, err := h.Events.subjectsOf(caller, p)
 	if err != nil {
 		return nil, err
 	}
-	access.NoteSubject(subject, audit.AnswerRefused)
+	access.NoteSubject(subjects[0].Hash, audit.AnswerRefused)
 	if err := h.Standing.May(caller.Issuer, hosted.ActionHistory); err != nil {
 		return nil, err
 	}
 	if _, err := plan.Charge(1); err != nil {
 		return nil, err
 	}
-	summary, err := h.tell(ctx, caller, subject, p.User, access)
+	summary, err := h.tell(ctx, caller, sharing.Person{Subjects: subjects, Derived: p.User != ""}, access)
 	if err != nil {
 		plan.Refund(1)
 		return nil, err
@@ -56,7 +56,7 @@ func (h *Histories) Ask(
 
 // tell returns a history after writing its row.
 func (h *Histories) tell(
-	ctx context.Context, caller *hosted.Caller, subject, user string, access Access,
+	ctx context.Context, caller *hosted.Caller, person sharing.Person, access Access,
 ) (*client.History, error) {
 	switch {
 	case h.Audit == nil:
@@ -66,11 +66,11 @@ func (h *Histories) tell(
 	case h.Audit.Fault() != nil:
 		return nil, audit.ErrNotWritten
 	}
-	summary, loggedAt, err := h.Sharing.History(ctx, caller, subject, user)
+	summary, loggedAt, err := h.Sharing.History(ctx, caller, person)
 	if err != nil {
 		return nil, err
 	}
-	access.NoteSubject(subject, answerOf(summary))
+	access.NoteSubject(person.Subjects[0].Hash, answerOf(summary))
 	row := access.Answered()
 	row.Peer = loggedAt
 	return summary, h.Audit.Write(ctx, row)

@@ -11,6 +11,7 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/rules/sharing"
 	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/history"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
@@ -50,7 +51,7 @@ func (l *Links) Invite(
 	if err != nil {
 		return client.LinkStatus{}, err
 	}
-	status, err := l.status(ctx, caller, link.Subject, "")
+	status, err := l.status(ctx, caller, []events.Subject{{Domain: link.Domain, Hash: link.Subject}})
 	status.Code = code
 	status.URL = l.Accounts.URL() + "/link?code=" + code
 	status.Expires = l.Now().Add(accounts.OfferLifetime)
@@ -128,20 +129,22 @@ func (l *Links) sign(
 // Status tells a partner whether a person has accepted its invitation, and warns it if the link has
 // to be renewed.
 func (l *Links) Status(ctx context.Context, caller *hosted.Caller, p client.Person) (client.LinkStatus, error) {
-	subject, err := l.Events.subjectOf(caller, p)
+	subjects, err := l.Events.subjectsOf(caller, p)
 	if err != nil {
 		return client.LinkStatus{}, err
 	}
-	return l.status(ctx, caller, subject, p.User)
+	return l.status(ctx, caller, subjects)
 }
 
 // keyWait is how long a link's status waits for the look-up of the partner's key.
 const keyWait = 2 * time.Second
 
-func (l *Links) status(ctx context.Context, caller *hosted.Caller, subject, user string) (client.LinkStatus, error) {
-	links, err := l.Sharing.LinksOf(ctx, caller, subject, user)
+func (l *Links) status(
+	ctx context.Context, caller *hosted.Caller, subjects []events.Subject,
+) (client.LinkStatus, error) {
+	links, err := l.Sharing.LinksOf(ctx, caller, subjects)
 	if err != nil || len(links) == 0 {
-		return client.LinkStatus{Subject: subject}, err
+		return client.LinkStatus{Subject: subjects[0].Hash}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, keyWait)
 	defer cancel()

@@ -118,6 +118,9 @@ func (r *Repeats) arrive() time.Time {
 	if behind := r.arrival.Sub(now); behind >= 0 && behind < time.Second { // more is a corrected clock
 		now = r.arrival.Add(time.Microsecond)
 	}
+	if now.Equal(now.Truncate(time.Millisecond)) { // a coarser time would stand for its neighbours too
+		now = now.Add(time.Microsecond)
+	}
 	r.arrival = now
 	return now
 }

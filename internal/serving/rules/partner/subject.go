@@ -7,6 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
 )
 
@@ -22,24 +23,34 @@ func parseSubject(text string) (string, error) {
 	return subject, nil
 }
 
-// subjectOf returns the subject that a partner means. The node can derive it from the partner's own
-// ID of the user only if it signs the partner's events, and therefore has the subject secret.
+// subjectOf returns the subject that a partner means. If it names a user, that is the first of subjectsOf.
 func (e *Events) subjectOf(caller *hosted.Caller, p client.Person) (string, error) {
-	switch {
-	case (p.Subject == "") == (p.User == ""):
-		return "", refusal.New(refusal.Invalid, PersonHint, "the request must name exactly one person")
-	case p.User == "":
-		return parseSubject(p.Subject)
-	case !e.signsFor(caller):
-		return "", refusal.New(refusal.Invalid, "send the subject, which `mir subject` derives with your secret; "+
-			"if you have changed your domain, run `mir issuer events start` and publish its key",
-			"this node signs no events for the issuer's domain, so it cannot derive the subject of a userExternalId")
-	}
-	signer, err := e.Service.Signer(caller.Issuer, caller.Domain)
+	subjects, err := e.subjectsOf(caller, p)
 	if err != nil {
 		return "", err
 	}
-	return signer.Subject(p.User)
+	return subjects[0].Hash, nil
+}
+
+// subjectsOf returns the one subject that a partner names, or a user's subjects at the partner's present
+// and earlier domains. The node can derive those only from the secrets with which it has signed events.
+func (e *Events) subjectsOf(caller *hosted.Caller, p client.Person) ([]events.Subject, error) {
+	switch {
+	case (p.Subject == "") == (p.User == ""):
+		return nil, refusal.New(refusal.Invalid, PersonHint, "the request must name exactly one person")
+	case p.User == "":
+		subject, err := parseSubject(p.Subject)
+		return []events.Subject{{Domain: caller.Domain, Hash: subject}}, err
+	}
+	secrets, err := e.Service.Secrets(caller.Issuer, caller.Domain)
+	if err != nil {
+		return nil, err
+	}
+	if len(secrets) == 0 {
+		return nil, refusal.New(refusal.Invalid, "send the subject, which `mir subject` derives with your secret",
+			"this node signs no events for the issuer's domain, so it cannot derive the subject of a userExternalId")
+	}
+	return secrets.Subjects(p.User)
 }
 
 // signsFor reports whether the node keeps a key for the caller's domain.

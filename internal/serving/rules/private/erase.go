@@ -17,6 +17,7 @@ type erasure struct {
 }
 
 // EraseSubject erases an issuer's private events about a subject at once, and returns their number.
+// The domain's other events about the subject that have happened by now are refused from then on.
 // If the subject has no public claims, its links and its rows in the access log go too; otherwise the
 // erasure request for those claims removes them. After an error it can be called again.
 func (e *Events) EraseSubject(ctx context.Context, scope Scope) (erased int, _ error) {
@@ -24,6 +25,7 @@ func (e *Events) EraseSubject(ctx context.Context, scope Scope) (erased int, _ e
 	if err != nil {
 		return 0, err
 	}
+	traces = append(traces, e.Store.TraceUser(scope.Domain, scope.Subject))
 	if erased, err = e.erase(ctx, traces); err != nil || e.Forget == nil {
 		return erased, err
 	}

@@ -170,6 +170,20 @@ func (e *Events) Owner(ctx context.Context, subject string) (domain string, _ er
 
 // Public reports whether the node holds a public claim of a domain about a subject.
 func (e *Events) Public(ctx context.Context, domain, subject string) (bool, error) {
+	claims, err := e.PublicClaims(ctx, domain, subject)
+	return claims > 0, err
+}
+
+// PublicClaims returns how many public claims of a domain the node holds about a subject.
+func (e *Events) PublicClaims(ctx context.Context, domain, subject string) (claims int, _ error) {
+	if e == nil {
+		return 0, nil
+	}
 	counts, err := e.Store.Counts(ctx, subject)
-	return hasDomain(counts, domain), err
+	for _, count := range counts.Counts {
+		if count.Domain == domain {
+			claims += int(count.Claims)
+		}
+	}
+	return claims, err
 }

@@ -16,6 +16,7 @@ import (
 // gathering has the parts of one history, at the node that adds them up.
 type gathering struct {
 	*Exchange
+	domain      string // the present one of the shop that asks
 	question    question
 	own, shared []*shopCounts
 	sameAccount int
@@ -24,10 +25,11 @@ type gathering struct {
 	loggedAt    string
 }
 
-func (g *gathering) gather(ctx context.Context, own *accounts.Subject, links []accounts.Subject) error {
+// gather collects the parts for the subjects of a shop's customer, and for the links of [Exchange.LinksOf].
+func (g *gathering) gather(ctx context.Context, own []*accounts.Subject, links []accounts.Subject) error {
 	if len(links) == 0 {
-		if g.justMoved(ctx, own.Issuer) {
-			g.miss(gap{g.Queries.Node, own.Domain, CauseArriving})
+		if g.justMoved(ctx, own[0].Issuer) {
+			g.miss(gap{g.Queries.Node, own[0].Domain, CauseArriving})
 		}
 		return g.addOwn(ctx, own)
 	}
@@ -41,13 +43,9 @@ func (g *gathering) gather(ctx context.Context, own *accounts.Subject, links []a
 		}
 		return g.addOwn(ctx, own)
 	}
-	if err := g.addOwn(ctx, link); err != nil {
+	own = slices.DeleteFunc(own, func(s *accounts.Subject) bool { return sameSubject(s, link) })
+	if err := g.addOwn(ctx, slices.Insert(own, 0, link)); err != nil {
 		return err
-	}
-	if !sameSubject(link, own) { // the link is from before a change of domain
-		if err := g.addOwn(ctx, own); err != nil {
-			return err
-		}
 	}
 	if link.Node != "" {
 		g.askPersonsNode(brief, link)
@@ -56,13 +54,22 @@ func (g *gathering) gather(ctx context.Context, own *accounts.Subject, links []a
 	return g.addShared(brief, link, others)
 }
 
-func (g *gathering) addOwn(ctx context.Context, s *accounts.Subject) error {
-	c, err := g.count(ctx, s)
-	if err != nil {
-		return err
+// addOwn adds the shop's own events. It leaves out the domains that it has left and that have none.
+func (g *gathering) addOwn(ctx context.Context, subjects []*accounts.Subject) error {
+	for i, s := range subjects {
+		c, err := g.count(ctx, s)
+		if err != nil {
+			return err
+		}
+		if i > 0 && s.Domain != g.domain && c.total()+c.Excluded == 0 {
+			continue
+		}
+		g.own = append(g.own, c)
+		if err := g.addBlocksOf(ctx, s); err != nil {
+			return err
+		}
 	}
-	g.own = append(g.own, c)
-	return g.addBlocksOf(ctx, s)
+	return nil
 }
 
 // addShared adds what a person shares whose account is at this node.

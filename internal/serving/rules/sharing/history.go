@@ -6,25 +6,34 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/history"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/store"
 )
 
-// History answers a shop's question about a subject. user is the shop's own ID from which the
-// subject was derived, or "". The shop's own customer has the shop's events and those that the
+// Person is whom a shop asks about.
+type Person struct {
+	// Subjects has the subject that the shop has named. If Derived is set, the shop has named its own user
+	// instead, and these are the user's subjects at all of its domains, the present one first.
+	Subjects []events.Subject
+	Derived  bool
+}
+
+// History answers a shop's question. The shop's own customer has the shop's events and those that the
 // customer shares. Any other subject has its public claims.
 //
 // It waits at most four seconds for other nodes, and then lists them as unanswered. loggedAt is the
 // person's node if that is another node and has logged the question.
 func (e *Exchange) History(
-	ctx context.Context, caller *hosted.Caller, subject, user string,
+	ctx context.Context, caller *hosted.Caller, p Person,
 ) (_ *client.History, loggedAt string, err error) {
-	links, err := e.LinksOf(ctx, caller, subject, user)
+	subject := p.Subjects[0].Hash
+	links, err := e.LinksOf(ctx, caller, p.Subjects)
 	if err != nil {
 		return nil, "", err
 	}
-	if user == "" && len(links) == 0 {
+	if !p.Derived && len(links) == 0 {
 		owned, err := e.owns(ctx, caller.Domain, subject)
 		if err != nil {
 			return nil, "", err
@@ -34,8 +43,11 @@ func (e *Exchange) History(
 			return h, "", err
 		}
 	}
-	g := &gathering{Exchange: e}
-	own := &accounts.Subject{Issuer: caller.Issuer, Domain: caller.Domain, Subject: subject}
+	g := &gathering{Exchange: e, domain: caller.Domain}
+	own := make([]*accounts.Subject, len(p.Subjects))
+	for i, s := range p.Subjects {
+		own[i] = &accounts.Subject{Issuer: caller.Issuer, Domain: s.Domain, Subject: s.Hash}
+	}
 	if err := g.gather(ctx, own, links); err != nil {
 		return nil, "", err
 	}
@@ -63,33 +75,36 @@ func (e *Exchange) publicHistory(ctx context.Context, subject string) (*client.H
 }
 
 // LinksOf returns the link of a shop's customer, followed by the links that are shared with it, or
-// nothing. With the shop's own ID of the user, it also finds a link from before a change of domain.
+// nothing. The subjects are those of [Person]. A link from an earlier domain counts only if the shop has
+// signed every change of domain since.
 func (e *Exchange) LinksOf(
-	ctx context.Context, caller *hosted.Caller, subject, user string,
+	ctx context.Context, caller *hosted.Caller, subjects []events.Subject,
 ) ([]accounts.Subject, error) {
 	if e.Accounts == nil || e.Queries == nil {
 		return nil, nil
 	}
-	for _, name := range append([]string{subject}, e.formerSubjects(ctx, caller, user)...) {
-		if links, err := e.Accounts.LinkedSubjects(caller.Issuer, name); err != nil || len(links) > 0 {
+	for _, domain := range append([]string{caller.Domain}, e.continuedDomains(ctx, caller)...) {
+		i := slices.IndexFunc(subjects, func(s events.Subject) bool { return s.Domain == domain })
+		if i < 0 {
+			continue
+		}
+		if links, err := e.Accounts.LinkedSubjects(caller.Issuer, subjects[i].Hash); err != nil || len(links) > 0 {
 			return links, err
 		}
 	}
 	return nil, nil
 }
 
-// formerSubjects returns a user's subjects at the domains that a shop has left with its own
-// signature, the latest first.
-func (e *Exchange) formerSubjects(ctx context.Context, caller *hosted.Caller, user string) (subjects []string) {
+// continuedDomains returns the domains that a shop has left with its own signature, the latest first.
+func (e *Exchange) continuedDomains(ctx context.Context, caller *hosted.Caller) (domains []string) {
 	shop, err := e.Issuers.Issuer(ctx, caller.Issuer)
-	if err != nil || user == "" || !shop.Anchors().HasChanges() {
+	if err != nil || !shop.Anchors().HasChanges() {
 		return nil
 	}
 	for _, domain := range slices.Backward(shop.DomainsBefore(caller.Domain)) {
-		if signer := e.signer(caller.Issuer, domain); signer != nil && continues(shop, domain) {
-			subject, _ := signer.Subject(user) // the ID was checked for the present domain
-			subjects = append(subjects, subject)
+		if continues(shop, domain) {
+			domains = append(domains, domain)
 		}
 	}
-	return subjects
+	return domains
 }

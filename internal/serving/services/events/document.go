@@ -30,15 +30,13 @@ type document struct {
 type stored struct {
 	Keys   []storedKey `json:"keys,omitempty"`   // oldest first; two while one is being replaced
 	Secret []byte      `json:"secret,omitempty"` // sealed
-	// Retired has the sealed seeds of keys that were replaced, oldest first. They publish nothing and
-	// are never exported; they only recognise the erased claims that they once signed.
+	// Retired has the sealed seeds of keys that were replaced, oldest first. They sign only the links
+	// by which a later key may erase their claims.
 	Retired [][]byte `json:"retired,omitempty"`
 	// Visibility is the issuer's latest choice, unless the journal of revocations has a later one.
 	Visibility Visibility `json:"visibility,omitempty"`
 	// Used is set before the first event is signed. The secret stays from then on.
 	Used bool `json:"used,omitempty"`
-	// Replaced is set once another key may sign an event that was signed before.
-	Replaced bool `json:"replaced,omitempty"`
 }
 
 // storedKey is a signing key.
@@ -83,7 +81,7 @@ func (s *stored) retire() {
 		for _, k := range s.Keys[:newest] {
 			s.Retired = append(s.Retired, k.Sealed)
 		}
-		s.Retired, s.Replaced = s.Retired[max(0, len(s.Retired)-maxRetired):], true
+		s.Retired = s.Retired[max(0, len(s.Retired)-maxRetired):]
 	}
 	s.Keys = s.Keys[newest:]
 }

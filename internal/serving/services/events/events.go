@@ -16,7 +16,7 @@
 //
 // A key can be replaced: the old one signs until the domain publishes the new one. The secret is
 // never replaced once an event was signed, since every user of the domain would get another subject.
-// An event keeps its one claim when the key changes, and stays erased if it was erased (repeat.go).
+// A user has one subject at each of an issuer's domains (subjects.go).
 //
 // # API
 //
@@ -67,7 +67,6 @@ type Service struct {
 	options Options
 
 	changing sync.Mutex // held while a document is changed
-	turns    sync.Map   // place → *turn
 
 	mu        sync.RWMutex
 	documents map[string]*document // by issuer; one in use is never changed, only replaced

@@ -43,11 +43,16 @@ func sign(t *testing.T, s *events.Service) *protocol.Claim {
 	if err != nil {
 		t.Fatal(err)
 	}
-	draft, err := signer.Draft(event)
+	claimType, at, err := signer.Check(event)
 	if err != nil {
 		t.Fatal(err)
 	}
-	claim, err := signer.Sign(draft, len(signer.Keys)-1)
+	secrets, err := s.Secrets(issuer, domain)
+	if err != nil {
+		t.Fatal(err)
+	}
+	subjects, _ := secrets.Subjects(event.User) // Check has accepted the ID
+	claim, err := signer.Sign(subjects[0].Hash, claimType, at, len(signer.Keys)-1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -103,7 +103,6 @@ func (s *Service) addKey(kept *stored, at place) error {
 		Public: public, Sealed: sealer.Seal(private.Seed(), at.bound("key")),
 		Created: s.options.Now().UTC().Truncate(time.Millisecond),
 	})
-	kept.Replaced = kept.Replaced || kept.Used
 	return nil
 }
 
@@ -258,7 +257,6 @@ func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret strin
 				return nil
 			}
 		}
-		kept.Replaced = true // the domain may have signed events of these subjects itself
 		return s.sealSecret(kept, at, secret)
 	})
 }

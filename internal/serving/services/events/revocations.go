@@ -34,10 +34,6 @@ func (s *Service) recordRemovedKeys(ctx context.Context, before, after *stored) 
 
 func (s *Service) removed(k storedKey) bool { return s.options.Revocations.State(k.name()) != "" }
 
-// restored reports whether the data has ever been restored. Events may then have been signed with a
-// key that was created after the copy was made, and of which nothing is left but its claims.
-func (s *Service) restored() bool { return s.options.Revocations.LastRestore() != "" }
-
 // ReapplyRevocations removes the signing keys that Options.Revocations says were withdrawn or
 // replaced, and returns for how many domains it did that. The errors are those of the store.
 func (s *Service) ReapplyRevocations(ctx context.Context) (changed int, _ error) {
@@ -69,6 +65,5 @@ func (s *Service) removeKeys(kept *stored) error {
 	}
 	kept.Keys = slices.DeleteFunc(kept.Keys, s.removed)
 	kept.Retired = kept.Retired[max(0, len(kept.Retired)-maxRetired):]
-	kept.Replaced = true // the key may have signed events after the copy was made
 	return nil
 }

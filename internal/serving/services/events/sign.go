@@ -32,8 +32,6 @@ type Signer struct {
 	Keys   []Key // oldest first
 	// Used reports that events were signed before. Else call [Service.Use] first.
 	Used bool
-	// Replaced reports that an event may have been signed with another key, in another claim.
-	Replaced bool
 
 	private []ed25519.PrivateKey // of Keys
 	retired []ed25519.PrivateKey // see stored.Retired
@@ -47,7 +45,7 @@ func (s *Service) Signer(issuer, domain string) (*Signer, error) {
 	s.mu.RLock()
 	signer := s.signers[at]
 	s.mu.RUnlock()
-	if signer != nil && (signer.Replaced || !s.restored()) {
+	if signer != nil {
 		return signer, nil
 	}
 	return s.open(at)
@@ -59,7 +57,7 @@ func (s *Service) open(at place) (*Signer, error) {
 	if kept == nil || len(kept.Keys) == 0 {
 		return nil, noKey(refusal.Forbidden, at.issuer, at.domain)
 	}
-	signer := &Signer{Domain: at.domain, Used: kept.Used, Replaced: kept.Replaced || len(kept.Keys) > 1 || s.restored()}
+	signer := &Signer{Domain: at.domain, Used: kept.Used}
 	var err error
 	if signer.secret, err = s.unseal(kept.Secret, at, "secret"); err != nil {
 		return nil, err
@@ -98,47 +96,38 @@ func (s *Service) Use(ctx context.Context, issuer, domain string) error {
 	})
 }
 
-// Draft makes an unsigned claim of an event. The error is a *protocol.Error.
-func (s *Signer) Draft(e Event) (*protocol.Draft, error) {
-	subject, err := s.Subject(e.User)
-	if err != nil {
-		return nil, err
+// Check returns the type and the time that an event's claim has. The error is a *protocol.Error.
+func (s *Signer) Check(e Event) (claimType string, at time.Time, _ error) {
+	if err := checkUser(e.User); err != nil {
+		return "", at, err
 	}
 	if err := checkNewUser(e.User); err != nil {
-		return nil, err
+		return "", at, err
 	}
-	kind, err := claimType(e.Type, s.Domain)
+	claimType, err := claimTypeOf(e.Type, s.Domain)
 	if err != nil {
-		return nil, err
+		return "", at, err
 	}
-	at, err := time.Parse(time.RFC3339, e.At)
-	if err != nil {
-		return nil, invalid("the time is signed, so write exactly when the event happened, with the time zone, as in "+
-			"2026-12-18T15:30:00Z or 2026-12-18T16:30:00+01:00", "occurredAt is not a valid time")
+	if at, err = time.Parse(time.RFC3339, e.At); err != nil {
+		return "", at, invalid("the time is signed, so write exactly when the event happened, with the time zone, "+
+			"as in 2026-12-18T15:30:00Z or 2026-12-18T16:30:00+01:00", "occurredAt is not a valid time")
 	}
 	if userid.NoDate(at) {
-		return nil, invalid("send the time when the event happened, or leave the event out",
+		return "", at, invalid("send the time when the event happened, or leave the event out",
 			"occurredAt is a placeholder for a missing date")
 	}
-	return &protocol.Draft{
-		Type: kind, Domain: s.Domain, Subject: subject,
-		Timestamp: at.UTC().Format(time.RFC3339Nano), // one text for each time, so that a repeated event is the same claim
-	}, nil
+	return claimType, at.UTC(), nil
 }
 
-// Sign signs a claim with the key of that place in Keys.
-func (s *Signer) Sign(d *protocol.Draft, key int) (*protocol.Claim, error) {
-	return d.Sign(s.private[key])
+// Sign signs a claim of the signer's domain with the key of that place in Keys.
+func (s *Signer) Sign(subject, claimType string, at time.Time, key int) (*protocol.Claim, error) {
+	draft := protocol.Draft{Type: claimType, Domain: s.Domain, Subject: subject, Timestamp: at.Format(time.RFC3339Nano)}
+	return draft.Sign(s.private[key])
 }
 
 // SignLink signs a link with the key of that place in Keys.
 func (s *Signer) SignLink(d protocol.LinkDraft, key int) (*protocol.Link, error) {
 	return d.Sign(s.private[key])
-}
-
-// Subject returns the subject of a user's ID. The error is a *protocol.Error.
-func (s *Signer) Subject(user string) (string, error) {
-	return protocol.SubjectHMAC(s.secret, s.Domain, user), checkUser(user)
 }
 
 func invalid(hint, message string) error {
@@ -200,8 +189,8 @@ func FullType(text string) string {
 	return text
 }
 
-// claimType returns the claim type that an event's type means.
-func claimType(text, domain string) (string, error) {
+// claimTypeOf returns the claim type that an event's type means.
+func claimTypeOf(text, domain string) (string, error) {
 	if host, _, extension := strings.Cut(text, ":"); extension {
 		switch {
 		case !strings.EqualFold(host, domain):

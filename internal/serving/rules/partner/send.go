@@ -1,0 +1,181 @@
+package partner
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/netip"
+
+	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/rules/intake"
+	"mirnode/internal/serving/services/events"
+	"mirnode/internal/serving/services/hosted"
+	"mirnode/internal/serving/trust/keyhistory"
+	"mirnode/store"
+	"mirnode/translog"
+)
+
+// Sender sends the events of one request.
+type Sender struct {
+	events  *Events
+	issuer  string
+	from    intake.Sender
+	signer  *events.Signer
+	secrets events.Secrets // the first is that of the signer's domain
+	key     int            // the place in the signer's Keys of the key that signs
+}
+
+// Sender checks that an issuer can send events now, and chooses the key that signs them. It is a
+// call of its own so that a request can be refused before its events are read.
+func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, plan intake.Plan) (*Sender, error) {
+	domain, err := e.DomainFor(ctx, issuer, hosted.ActionSendEvents)
+	if err != nil {
+		return nil, err
+	}
+	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(client))
+	if err != nil {
+		return nil, e.explainSilence(err, issuer, domain)
+	}
+	if e.KeyStatus.Revoked(domain, signer.Keys[key].Fingerprint) {
+		return nil, refusal.New(refusal.Forbidden, replaceRevoked(issuer),
+			"the key that signs the events of %s has been revoked", domain)
+	}
+	from := intake.Sender{
+		Client: client, Plan: plan, EventsOf: issuer, Private: e.Service.Visibility(issuer, domain) == events.Private,
+	}
+	if from.Private && e.Private == nil {
+		return nil, errNoPrivateEvents
+	}
+	secrets, err := e.Service.Secrets(issuer, domain)
+	return &Sender{events: e, issuer: issuer, from: from, signer: signer, secrets: secrets, key: key}, err
+}
+
+// Row is one event of a request, or the reason why it could not be read.
+type Row struct {
+	Event events.Event
+	Err   error
+}
+
+// Request is what a partner sends at once.
+type Request struct {
+	Rows []Row
+	// List is false for a single event, which is then the only row.
+	List bool
+	// Run is the name that the requests of one run share, or "". A list without one is a run of its own.
+	Run string
+	// Receipts asks for the receipts of known events. New events always have theirs.
+	Receipts bool
+	// Charge counts the rows of a list that have to be signed, or returns why none may be.
+	Charge func(fresh int) error
+}
+
+// Send makes a claim of each event that is neither known nor erased, and has it accepted like a submitted
+// claim. It returns an item for each row, in the same order. After an error, nothing has been stored.
+func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
+	items := make([]intake.Item, len(r.Rows))
+	rows, users := s.read(r.Rows, items)
+	release, err := s.events.users.hold(ctx, subjectsOfAll(users))
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	fresh, err := s.events.recognise(ctx, rows)
+	if err == nil && r.List {
+		err = r.Charge(len(fresh))
+	}
+	if err == nil {
+		err = s.events.describeKnown(ctx, items, r.Receipts)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range fresh {
+		row.item.Claim, row.item.Err = s.signer.Sign(row.user.subjects[0].Hash, row.claimType, row.at, s.key)
+	}
+	s.accept(ctx, r, items)
+	for i := range items {
+		items[i].Err = s.signer.Explain(items[i].Err, s.key)
+	}
+	return items, nil
+}
+
+// read returns the rows that are valid events, with their users. The other rows get their answer.
+func (s *Sender) read(sent []Row, items []intake.Item) (rows []*row, users []*user) {
+	byID := make(map[string]*user)
+	for i, r := range sent {
+		next := &row{item: &items[i], index: i}
+		if next.item.Err = r.Err; r.Err == nil {
+			next.claimType, next.at, next.item.Err = s.signer.Check(r.Event)
+		}
+		if next.item.Err != nil {
+			continue
+		}
+		if next.user = byID[r.Event.User]; next.user == nil {
+			next.user = &user{}
+			next.user.subjects, _ = s.secrets.Subjects(r.Event.User) // the ID has been checked
+			byID[r.Event.User], users = next.user, append(users, next.user)
+		}
+		rows = append(rows, next)
+	}
+	return rows, users
+}
+
+func subjectsOfAll(users []*user) (all []events.Subject) {
+	for _, u := range users {
+		all = append(all, u.subjects...)
+	}
+	return all
+}
+
+// accept hands the items to the intake, which leaves those alone that have an answer.
+func (s *Sender) accept(ctx context.Context, r Request, items []intake.Item) {
+	from := s.from
+	switch from.Run = r.Run; {
+	case r.List:
+		from.Run = cmp.Or(r.Run, rand.Text())
+		s.events.Intake.AcceptBatch(ctx, from, items)
+	case items[0].Claim != nil:
+		item, _ := s.events.Intake.Accept(ctx, from, items[0].Claim) // the item has the error
+		items[0] = *item
+	case from.Plan != nil:
+		_, _ = from.Plan.Charge(0) // the sender still learns what is left
+	}
+}
+
+// describeKnown adds to the known events what has become of their keys, and their receipts if those are
+// wanted. A receipt may be from any log.
+func (e *Events) describeKnown(ctx context.Context, items []intake.Item, receipts bool) error {
+	var known []*intake.Item
+	for i := range items {
+		if items[i].Duplicate {
+			known = append(known, &items[i])
+		}
+	}
+	if len(known) == 0 {
+		return nil
+	}
+	if receipts {
+		for _, item := range known {
+			item.Receipt, item.Err = e.receiptOf(ctx, item)
+		}
+	}
+	return e.Intake.KeyHistory.Read(ctx, func(keys *keyhistory.Reader) error {
+		for _, item := range known {
+			item.Key = keys.Claim(&item.Record).Key
+		}
+		return nil
+	})
+}
+
+// receiptOf returns nil for a public claim that no log under a checkpoint has.
+func (e *Events) receiptOf(ctx context.Context, item *intake.Item) (*translog.Receipt, error) {
+	if item.Salt != nil {
+		return e.Claims.PrivateReceipt(ctx, &store.HeldClaim{Record: item.Record, Salt: item.Salt})
+	}
+	receipt, err := e.Claims.LogReceipt(ctx, item.Record.RecordHash)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, nil
+	}
+	return &receipt, err
+}

@@ -1,0 +1,159 @@
+package store
+
+import (
+	"context"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/privatedb"
+	"mirnode/store/kv"
+)
+
+// This file finds out what is held about events before anybody signs them.
+
+// Event is what a claim without metadata says. Domain and Subject are in lower case.
+type Event struct {
+	Domain, Subject, Type string
+	At                    time.Time
+}
+
+// FindPrivate says for each event whether a private claim states exactly that, or did so and was
+// erased. The results have no receipts.
+func (s *Store) FindPrivate(ctx context.Context, events []Event) ([]PrivateResult, error) {
+	results := make([]PrivateResult, len(events))
+	return results, s.viewPrivate(ctx, func(db privatedb.DB) error {
+		names := make([]privatedb.Event, len(events))
+		for i, e := range events {
+			names[i] = privatedb.NewEvent(s.subjectMark(e.Subject), s.markOfEvent(e, ""))
+		}
+		db.Expect(names)
+		for i, name := range names {
+			results[i] = s.knownPrivate(db, name)
+		}
+		return nil
+	})
+}
+
+// Past is what is held about a subject of a domain. The caller sets the first five fields.
+type Past struct {
+	Domain, Subject string // in lower case
+	// After and Before bound the times of the claims to read, and Wanted chooses among those. It must
+	// neither wait nor call the store.
+	After, Before time.Time
+	Wanted        func(time.Time) bool
+
+	// Claims are the wanted claims of the domain, the private ones first. Damaged ones are left out.
+	Claims []PastClaim
+
+	store      *Store
+	userErased time.Time
+	erased     map[privatedb.Event]time.Time // the private events
+}
+
+// PastClaim is a claim with its type.
+type PastClaim struct {
+	HeldClaim
+	Type string
+}
+
+// Erasure returns the erasure of the user, if that was at or after an event's time, or else that of a
+// private claim which stated the event. Otherwise it returns nil.
+func (p *Past) Erasure(typ string, at time.Time) *ErasedError {
+	when := p.userErased
+	if when.IsZero() || at.Truncate(time.Millisecond).After(when) {
+		when = p.erasedAt(Event{Domain: p.Domain, Subject: p.Subject, Type: typ, At: at})
+	}
+	if when.IsZero() {
+		return nil
+	}
+	return &ErasedError{Reason: privateReason, At: when}
+}
+
+func (p *Past) erasedAt(e Event) time.Time {
+	if len(p.erased) == 0 {
+		return time.Time{}
+	}
+	return p.erased[privatedb.NewEvent(p.store.subjectMark(e.Subject), p.store.markOfEvent(e, ""))]
+}
+
+func (p *Past) wants(at time.Time) (wanted bool) {
+	if at.After(p.After) && at.Before(p.Before) {
+		kv.Call(func() { wanted = p.Wanted(at) })
+	}
+	return wanted
+}
+
+// ReadPasts completes some pasts. The errors are those of reading.
+func (s *Store) ReadPasts(ctx context.Context, pasts []*Past) error {
+	if len(pasts) == 0 {
+		return nil
+	}
+	if err := s.viewPrivate(ctx, func(db privatedb.DB) error { return s.readPrivatePasts(db, pasts) }); err != nil {
+		return err
+	}
+	hasPublic := make(map[string]bool) // by domain; most shops have no public claim at all
+	for _, p := range pasts {
+		if _, asked := hasPublic[p.Domain]; !asked {
+			found := false
+			cursor, err := s.Visit(ctx, Query{Domain: p.Domain, Limit: 1}, func(*Record) { found = true })
+			hasPublic[p.Domain] = found || cursor != "" || err != nil // the next read reports the error
+		}
+		if !hasPublic[p.Domain] {
+			continue
+		}
+		if err := s.readPublicPast(ctx, p); err != nil && !RecordDamaged(err) { // sending it again repairs it
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Store) readPrivatePasts(db privatedb.DB, pasts []*Past) error {
+	subjects, userMarks := make([][]byte, len(pasts)), make(map[string][]byte)
+	for i, p := range pasts {
+		subjects[i], p.store, p.Claims = s.subjectMark(p.Subject), s, nil
+		if userMarks[p.Domain] == nil {
+			userMarks[p.Domain] = s.userMark(p.Domain)
+		}
+	}
+	var keys []indexkey.Key
+	var readers []*Past // of each key
+	db.AboutEach(subjects, func(i int, state privatedb.State) {
+		switch p := pasts[i]; {
+		case state.Held():
+			if p.wants(state.Key.At.Time()) {
+				keys, readers = append(keys, state.Key), append(readers, p)
+			}
+		case state.Event == privatedb.NewEvent(subjects[i], userMarks[p.Domain]):
+			p.userErased = state.ErasedAt
+		case p.erased == nil:
+			p.erased = map[privatedb.Event]time.Time{state.Event: state.ErasedAt}
+		default:
+			p.erased[state.Event] = state.ErasedAt
+		}
+	})
+	db.ExpectClaims(keys)
+	for i, p := range readers {
+		if claim, err := db.Claim(keys[i]); err == nil && claim.Host() == p.Domain {
+			p.Claims = append(p.Claims, PastClaim{HeldClaim: s.heldPrivate(claim), Type: string(claim.Type)})
+		}
+	}
+	return nil
+}
+
+func (s *Store) readPublicPast(ctx context.Context, p *Past) (err error) {
+	query := Query{Domain: p.Domain, Subject: p.Subject, After: p.After, Before: p.Before, Limit: MaxLimit}
+	for more := true; more; more = err == nil && query.Cursor != "" {
+		query.Cursor, err = s.Visit(ctx, query, func(r *Record) {
+			if !p.Wanted(r.ClaimedAt) {
+				return
+			}
+			record := keep(r)
+			if claim, err := protocol.ParseClaim(record.Raw); err == nil {
+				p.Claims = append(p.Claims, PastClaim{HeldClaim: HeldClaim{Record: record}, Type: claim.Type})
+			}
+		})
+	}
+	return err
+}

@@ -1,0 +1,152 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"mirnode/store/internal/privatedb"
+	"mirnode/store/kv"
+)
+
+// TracePrivate returns the traces of an issuer's private claims about a subject (unless that is ""),
+// and of those with these sigHashes. others has the sigHashes that no private claim has or had.
+func (s *Store) TracePrivate(
+	ctx context.Context, issuer, subject string, sigHashes [][32]byte,
+) (traces []PrivateTrace, others [][32]byte, _ error) {
+	others = slices.Clone(sigHashes)
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		var states []privatedb.State
+		if subject != "" {
+			states = db.About(s.subjectMark(strings.ToLower(subject)))
+		}
+		shelf := s.privateShelf(issuer)
+		others = slices.DeleteFunc(others, func(sigHash [32]byte) bool {
+			state := db.StateByID(sigHash)
+			states = append(states, state)
+			return state.Erased() || state.Held() && state.Key.IndexKey == shelf
+		})
+		for _, state := range states {
+			if state.Held() && state.Key.IndexKey == shelf {
+				traces = append(traces, s.tracePrivate(db, state))
+			}
+		}
+		return nil
+	})
+	return traces, others, err
+}
+
+// TraceUser returns the trace that erases a user: from now on, [Past.Erasure] reports all events about
+// the subject (in lower case) that have happened by now. The subject need not be the domain's own,
+// because the trace concerns no other domain, and gives the subject no owner.
+func (s *Store) TraceUser(domain, subject string) PrivateTrace {
+	return PrivateTrace{Event: privatedb.NewEvent(s.subjectMark(subject), s.userMark(domain)), At: s.options.Now()}
+}
+
+func (s *Store) userMark(domain string) []byte { return s.mark("erased user of %s", domain) }
+
+// tracePrivate returns the trace of an event that is held.
+func (s *Store) tracePrivate(db privatedb.DB, state privatedb.State) PrivateTrace {
+	trace := PrivateTrace{Event: state.Event, At: s.options.Now()}
+	if claim, err := db.Claim(state.Key); err == nil { // damage must not stand in the way of an erasure
+		trace.Domain = claim.Host()
+	}
+	return trace
+}
+
+// TraceAnyPrivate returns the trace of a private claim, whichever issuer it belongs to. Errors:
+// ErrNotFound, or an *ErasedError.
+func (s *Store) TraceAnyPrivate(ctx context.Context, sigHash [32]byte) (trace PrivateTrace, _ error) {
+	missing := ErrNotFound
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		if state := db.StateByID(sigHash); state.Held() {
+			trace, missing = s.tracePrivate(db, state), nil
+		} else if state.Erased() {
+			missing = &ErasedError{Reason: privateReason, At: state.ErasedAt}
+		}
+		return nil
+	})
+	return trace, cmp.Or(err, missing)
+}
+
+// PurgePrivate erases the private claims of some issuers, and those of every domain for which
+// causeOf returns a cause. It reads all private claims, a batch at a time. It returns how many it
+// has erased for each issuer or cause, even after an error.
+func (s *Store) PurgePrivate(
+	ctx context.Context, issuers []string, causeOf func(domain string) string,
+) (erased map[string]int, _ error) {
+	shelves := make(map[uint64]string)
+	for _, issuer := range issuers {
+		shelves[s.privateShelf(issuer)] = issuer
+	}
+	erased = make(map[string]int)
+	var after privatedb.Event
+	for {
+		var states []privatedb.State
+		found := make(map[string][]PrivateTrace)
+		err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+			states = db.StatesAfter(after, MaxBatch)
+			for _, state := range db.ExpectHeld(states) {
+				trace, cause := s.tracePrivate(db, state), shelves[state.Key.IndexKey]
+				if cause == "" {
+					kv.Call(func() { cause = causeOf(trace.Domain) })
+				}
+				if cause != "" {
+					found[cause] = append(found[cause], trace)
+				}
+			}
+			return nil
+		})
+		if err != nil || len(states) == 0 {
+			return erased, err
+		}
+		for cause, traces := range found {
+			count, err := s.ErasePrivate(ctx, traces)
+			if erased[cause] += count; err != nil {
+				return erased, err
+			}
+		}
+		after = states[len(states)-1].Event
+	}
+}
+
+// ErasePrivate deletes private claims with their salts, so that their commitments can no longer be
+// opened here, and keeps their events from coming back even if they are not held. It logs nothing,
+// and returns how many claims it deleted. Errors are those of writing.
+func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased int, _ error) {
+	for batch := range slices.Chunk(traces, MaxBatch) {
+		events := make([]privatedb.Event, len(batch))
+		for i := range batch {
+			events[i] = batch[i].Event
+		}
+		r, deleted := &request{weight: len(batch), waitForResult: true}, 0
+		r.work = func(t *transaction) (refused, failed error) {
+			db, err := privatedb.Create(t.tx)
+			if err != nil {
+				return nil, err
+			}
+			db.Expect(events)
+			deleted = 0
+			for _, trace := range batch {
+				state := db.State(trace.Event)
+				// Only the erasure of a user has no domain, and a later one advances it.
+				if state.Erased() && (trace.Domain != "" || trace.At.UnixMilli() <= state.ErasedAt.UnixMilli()) {
+					continue
+				}
+				if t.changed = true; state.Held() {
+					deleted++
+				}
+				if err := db.Erase(state, trace.Domain, trace.At); err != nil {
+					return nil, err
+				}
+			}
+			return nil, nil
+		}
+		if err := s.submit(ctx, r).err; err != nil {
+			return erased, err
+		}
+		erased += deleted
+	}
+	return erased, nil
+}
