@@ -72,6 +72,7 @@ soak-pairs:
 
 soak-walk:
 	$(call in_halves,-run RandomStories -seeds $(WALKS))
+	$(IN_MEMORY) $(SOAK_TEST) -v -run EventsCountOnce ./test/walk -seeds 30
 
 # With --program, which real sockets need, the suite puts all cases into a single cluster.
 soak-sockets: deps test-program
