@@ -2,9 +2,11 @@ package api_test
 
 import (
 	"html"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"mirnode/api/pages/portal"
 	"mirnode/client"
 	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/store"
 )
 
@@ -98,4 +101,72 @@ func TestAuditPageSaysThatAWithdrawalDidNotCount(t *testing.T) {
 	if answer.Assertion.Revoked || !strings.Contains(page, "that did not count") || strings.Contains(page, "withdrew") {
 		t.Errorf("revoked is %t, and the page says:\n%s", answer.Assertion.Revoked, page)
 	}
+}
+
+// textOf returns a page without its markup.
+func textOf(page *httptest.ResponseRecorder) string {
+	return html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(page.Body.String(), ""))
+}
+
+// wantText checks that the text of a page has each of the parts.
+func (b *browser) wantText(target string, parts ...string) {
+	b.p.t.Helper()
+	text := textOf(b.send("GET", target, ""))
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			b.p.t.Errorf("GET %s lacks %q:\n%s", target, part, text)
+		}
+	}
+}
+
+func TestAuditLogShowsWhoStillTriesAnEndedKey(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited, unlimited)
+	shop, owner := w.publisher(t, "Shop"), w.members[accounts.RoleOwner]
+	w.adopt(shop)
+	keys := "/issuers/" + shop.id + "/api-keys"
+	create := func(label string, life time.Duration) (id, secret string) {
+		body := map[string]any{"label": label, "scopes": []string{"audit"}, "expires": w.clock.Now().Add(life)}
+		secret = members(t, owner.send("POST", keys, encoded(body)))["apiKey"].(string)
+		expect(t, w.get(t, "/feed/keys", "x-api-key", secret), 200, "")
+		all, err := w.api.Hosted.(*hosted.Issuers).APIKeys(t.Context(), shop.id)
+		must(t, err)
+		return all[len(all)-1].ID, secret
+	}
+	tillID, till := create("<b>Till", 24*time.Hour)
+	_, stall := create("Stall", 2*time.Minute)
+	kioskID, kiosk := create("Kiosk", 24*time.Hour)
+	expect(t, owner.send("DELETE", keys+"/"+tillID, ""), 200, "")
+	expect(t, owner.send("POST", keys+"/"+kioskID+"/rotate", "{}"), 201, "")
+
+	// However often the keys are tried, each adds one row an hour.
+	for hour := 1; hour <= 2; hour++ {
+		w.clock.advance(time.Hour)
+		for _, secret := range slices.Repeat([]string{till, stall, kiosk}, 5) {
+			expect(t, w.get(t, "/claims?domain=shop.example", "x-api-key", secret), 200, "")
+			expect(t, w.get(t, "/webhooks", "x-api-key", secret), 401, "")
+		}
+		download := owner.send("GET", "/audit/events?format=csv&organisation="+w.id, "").Body.String()
+		if got := strings.Count(download, "GET /webhooks,failure,401"); got != 3*hour {
+			t.Errorf("after %d hours, the download has %d refusals, want %d:\n%s", hour, got, 3*hour, download)
+		}
+	}
+	owner.wantText("/portal/audit?only=failure", "The API key “<b>Till” tried to get the list of webhooks.",
+		"The API key “Stall” tried", "The API key “Kiosk” tried", "Revoked or expired key (401)")
+	owner.wantText("/portal/audit", "revoked the API key “<b>Till”.", "The API key “<b>Till” requested")
+	owner.wantText("/portal/api-keys", "<b>Till", tillID)
+}
+
+func TestAuditPageKeepsTheAddressOfARemovedWebhook(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited)
+	shop, owner := w.publisher(t, "Shop"), w.members[accounts.RoleOwner]
+	w.adopt(shop)
+	address := w.receiver.URL + "/their-token"
+	hook := decoded[client.Webhook](t, shop.post(t, "/webhooks", `{"url":"`+address+`"}`))
+	expect(t, shop.send(t, "DELETE", "/webhooks/"+hook.ID, ""), 200, "")
+	shop.verifies(t, "shop.example")
+	must(t, w.api.Feed.Close())
+	w.reopenFeed(t)
+	owner.wantText("/portal/audit", "added the webhook "+address, "removed the webhook "+address)
 }

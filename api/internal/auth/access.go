@@ -131,12 +131,28 @@ func (a *Authenticator) LogAccess(c *gin.Context) {
 		a.Audit.Omit()
 		return
 	}
+	a.noteEndedKey(c, r)
 	row := a.FinishRow(c, c.Writer.Status())
 	if row.Category == audit.API || row.Status >= http.StatusBadRequest || row.Issuer+row.Account == "" {
 		a.Audit.Add(row)
 		return
 	}
 	a.WriteRow(c.Request.Context(), row)
+}
+
+// noteEndedKey gives a stranger's row to the issuer whose revoked or expired API key was refused. It
+// must come after the bill is settled, so that the key's holder cannot spend the issuer's budget.
+func (a *Authenticator) noteEndedKey(c *gin.Context, row *Row) {
+	key := c.GetHeader(APIKeyHeader)
+	strangerRefused := c.Writer.Status() == http.StatusUnauthorized && row.Issuer == "" && row.Account == ""
+	if !strangerRefused || a.Callers == nil || len(key) > maxAPIKey {
+		return
+	}
+	if owner, due := a.Callers.ReportEndedKey(key); due {
+		row.setCaller(&owner)
+		row.Key = owner.KeyID
+		row.Answer = audit.AnswerEndedKey
+	}
 }
 
 // WriteRow holds the answer to a change back until its row is on disk. If the disk fails, the

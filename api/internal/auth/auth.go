@@ -25,6 +25,7 @@ import (
 // Callers finds the hosted issuer behind a request, and says what its status allows.
 type Callers interface {
 	Authenticate(key string) (hosted.Caller, error)
+	ReportEndedKey(key string) (owner hosted.Caller, due bool)
 	May(id string, action hosted.Action) error
 }
 

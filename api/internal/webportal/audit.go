@@ -24,5 +24,7 @@ func portalTargets(a *API, c *gin.Context, v *portal.View) error {
 	if a.Feed == nil {
 		return nil
 	}
-	return portalWebhooks(a, c, v)
+	err := portalWebhooks(a, c, v)
+	v.Webhooks = append(v.Webhooks, a.Feed.RemovedWebhooks(v.Issuer.ID)...)
+	return err
 }

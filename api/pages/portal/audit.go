@@ -129,7 +129,9 @@ func (v *View) activity(row *client.AuditRow) Activity {
 		}
 	}
 	refused, confirming := row.Event.Outcome == "failure", row.MIR.Answer == audit.AnswerConfirm
-	if refused && !confirming {
+	if row.MIR.Answer == audit.AnswerEndedKey {
+		a.Refusal = words.Text("audit.refused.ended", row.HTTP.Response.Status)
+	} else if refused && !confirming {
 		a.Refusal = refusalOf(row.HTTP.Response.Status)
 	}
 
@@ -211,6 +213,11 @@ func (v *View) targetName(id string, assertion *client.Assertion) string {
 		id = cmp.Or(title(assertion), id)
 	}
 	for _, key := range v.Hosted.APIKeys {
+		if key.ID == id && key.Label != "" {
+			return key.Label
+		}
+	}
+	for _, key := range v.Hosted.EndedKeys {
 		if key.ID == id && key.Label != "" {
 			return key.Label
 		}

@@ -37,6 +37,7 @@ const (
 const (
 	AnswerConfirm  = "confirm"   // the person was asked to confirm the session first
 	AnswerNoEffect = "no-effect" // a revocation was logged, but does not count
+	AnswerEndedKey = "ended-key" // the API key has expired, or was revoked or replaced
 )
 
 // Row is a request as it is logged. It has no secret, no e-mail address and no user's ID. Empty fields

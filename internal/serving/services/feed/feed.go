@@ -159,6 +159,7 @@ func Open(o Options) (*Feed, error) {
 		_, err = f.ReapplyRevocations()
 	}
 	if err == nil {
+		f.resealRemoved()
 		err = f.loadHooks()
 	}
 	if err != nil {

@@ -45,6 +45,8 @@ type watch struct {
 	Actions   map[string]keyAction   `json:"actions,omitzero"`   // likewise
 	// EventsLost is set from a restore until the issuer dismisses the item about it.
 	EventsLost bool `json:"eventsLost,omitzero"`
+	// Removed has the latest webhooks that were removed, oldest first. It is only ever replaced.
+	Removed []removedHook `json:"removedWebhooks,omitempty"`
 
 	Reported []string `json:"reported,omitempty"` // see change.isNews
 }
@@ -89,7 +91,7 @@ func (c *change) issuer(record *protocol.Issuer) bool {
 		previous := *w
 		*w = watch{
 			Sequence: w.Sequence, Domain: record.Domain, Since: c.now, Conflicts: w.Conflicts, Used: w.Used,
-			EventsLost: w.EventsLost, Actions: w.Actions,
+			EventsLost: w.EventsLost, Actions: w.Actions, Removed: w.Removed,
 		}
 		w.carryOver(&previous)
 		c.domainChanged(record.ID, before, record.Domain)

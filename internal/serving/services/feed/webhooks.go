@@ -253,6 +253,18 @@ func (f *Feed) Webhooks(issuer string) (shown []client.Webhook, err error) {
 
 // RemoveWebhook ends a webhook. Errors: ErrNoWebhook, and those of the file.
 func (f *Feed) RemoveWebhook(issuer, id string) error {
+	h, unread := f.hookOf(issuer, id)
+	to, _, sealed := f.unseal(&h)
+	if err := f.removeHook(issuer, id); err != nil {
+		return err
+	}
+	if unread == nil && sealed == nil { // a damaged webhook can be removed too
+		f.warn("the address of a removed webhook could not be kept", f.rememberAddress(issuer, id, to.url))
+	}
+	return nil
+}
+
+func (f *Feed) removeHook(issuer, id string) error {
 	f.hooks.mu.Lock()
 	defer f.hooks.mu.Unlock()
 	running := f.hooks.running[issuer+id]

@@ -104,11 +104,12 @@ type APIKey struct {
 	IssuerOnly bool   `json:"issuerOnly,omitzero"` // see [Caller]
 }
 
-// activeKey is an API key that can be used. Only lastUse changes.
+// activeKey is an API key in memory. Only lastUse and lastReport change.
 type activeKey struct {
 	issuer *hostedIssuer
 	storedKey
-	lastUse atomic.Int64 // Unix seconds, or 0
+	lastUse    atomic.Int64 // Unix seconds, or 0
+	lastReport atomic.Int64 // likewise; see [Issuers.ReportEndedKey]
 }
 
 // activate makes a key usable. The caller holds mu.
@@ -157,7 +158,7 @@ func (h *Issuers) Authenticate(key string) (Caller, error) {
 			"this API key is not known")
 	}
 	now := h.options.Now()
-	if !active.Expires.IsZero() && !now.Before(active.Expires) {
+	if active.hasExpired(now) {
 		return Caller{}, refusal.New(refusal.Unauthenticated,
 			"create a new key: POST /issuers/"+active.issuer.id+"/api-keys",
 			"the API key %s expired at %s", active.ID, active.Expires.UTC().Format(time.RFC3339))

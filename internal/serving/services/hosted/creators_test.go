@@ -36,6 +36,38 @@ func TestCreatorsAndLimitsOutlastARestart(t *testing.T) {
 	}
 }
 
+func TestEndedKeysOutlastARestart(t *testing.T) {
+	f := newFakes(t)
+	h := f.open(t)
+	id, live := create(t, h, "News")
+	var revoked []string
+	for range 101 {
+		secret, key, err := h.GiveAPIKey(t.Context(), id, "Till", hosted.UsualScopes(), time.Time{})
+		if err := errors.Join(err, h.RevokeAPIKey(t.Context(), id, key.ID)); err != nil {
+			t.Fatal(err)
+		}
+		revoked = append(revoked, secret)
+	}
+	for _, h := range []*hosted.Issuers{h, f.open(t)} {
+		for _, c := range []struct {
+			name, key string
+			due       bool
+		}{
+			{"a key in use", live, false},
+			{"a forgotten key", revoked[0], false},
+			{"a revoked key", revoked[1], true},
+			{"the same key again", revoked[1], false},
+		} {
+			if owner, due := h.ReportEndedKey(c.key); due != c.due || (due && owner.Issuer != id) {
+				t.Errorf("ReportEndedKey(%s) = %+v, %t, want %t", c.name, owner, due, c.due)
+			}
+		}
+		if _, err := h.Authenticate(revoked[1]); err == nil {
+			t.Error("Authenticate(a revoked key) succeeded, want a refusal")
+		}
+	}
+}
+
 func TestStoredLabelsAreShownHarmlessly(t *testing.T) {
 	f := newFakes(t)
 	id, _ := create(t, f.open(t), "News")

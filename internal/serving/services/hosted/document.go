@@ -35,6 +35,8 @@ type document struct {
 	PlanUntil time.Time   `json:"planUntil,omitzero"` // when the plan ends; zero: never
 	Reason    string      `json:"reason,omitempty"`   // the operator's reason for the status
 	APIKeys   []storedKey `json:"apiKeys,omitempty"`
+	// the latest keys that were revoked or replaced, oldest first
+	EndedKeys []storedEndedKey `json:"endedKeys,omitempty"`
 	// when the issuer made API keys itself within the last day; at most MaxKeysADay
 	Made    []time.Time `json:"keysMade,omitempty"`
 	Pending []pending   `json:"pending,omitempty"` // oldest first
@@ -59,6 +61,10 @@ type storedKey struct {
 	// the document's Moves when the key was created, or the lower Moves of the key that it came
 	// from
 	Moves int `json:"moves,omitempty"`
+}
+
+func (k *storedKey) hasExpired(now time.Time) bool {
+	return !k.Expires.IsZero() && !now.Before(k.Expires)
 }
 
 // pending is a domain that is being verified.
@@ -110,9 +116,14 @@ func parseDocument(value []byte) (*document, error) {
 	return d, nil
 }
 
+// encode returns the document as it is stored. It drops the oldest ended keys if it needs their room.
 func (d *document) encode() ([]byte, error) {
 	d.Version = documentVersion
 	value, err := json.Marshal(d)
+	for err == nil && len(value) > store.MaxStateBytes && len(d.EndedKeys) > 0 {
+		d.EndedKeys = d.EndedKeys[1:]
+		value, err = json.Marshal(d)
+	}
 	if err == nil && len(value) > store.MaxStateBytes {
 		err = fmt.Errorf("the issuer's document has %d bytes, at most %d can be kept", len(value), store.MaxStateBytes)
 	}
@@ -123,5 +134,6 @@ func (d *document) encode() ([]byte, error) {
 func (d *document) clone() *document {
 	c := *d
 	c.APIKeys, c.Made, c.Pending = slices.Clone(d.APIKeys), slices.Clone(d.Made), slices.Clone(d.Pending)
+	c.EndedKeys = slices.Clone(d.EndedKeys)
 	return &c
 }

@@ -182,6 +182,8 @@ type Issuers struct {
 	byID  map[string]*hostedIssuer
 	order []string // IDs, sorted
 	keys  map[[32]byte]*activeKey
+	// endedKeys has the issuers and IDs of revoked and replaced keys, which must never authenticate.
+	endedKeys map[[32]byte]*activeKey
 	// organisations has the sorted IDs of each organisation's issuers.
 	organisations map[string][]string
 	plans         map[string]plan // of organisations
@@ -220,6 +222,7 @@ func New(ctx context.Context, o Options) (*Issuers, error) {
 		options: o, creating: make(chan struct{}, 1), learned: make(chan string, maxLearned),
 		doubted: make(chan string, maxDoubted),
 		byID:    make(map[string]*hostedIssuer), keys: make(map[[32]byte]*activeKey),
+		endedKeys:     make(map[[32]byte]*activeKey),
 		organisations: make(map[string][]string),
 		plans:         make(map[string]plan),
 		usages:        usages{byPayer: make(map[string]*usage), changed: make(map[string]bool)},

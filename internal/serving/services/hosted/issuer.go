@@ -139,6 +139,7 @@ func (h *Issuers) insert(issuer *hostedIssuer) {
 	for i := range issuer.document.Load().APIKeys {
 		h.activate(issuer, &issuer.document.Load().APIKeys[i])
 	}
+	h.indexEndedKeys(issuer, nil)
 	h.join(issuer.document.Load().Organisation, issuer.id)
 }
 
@@ -301,12 +302,14 @@ func (h *Issuers) LockRecord(ctx context.Context, id string) (release func(), er
 // rewrite replaces the issuer's document by an edited copy, which takes effect once it is on disk.
 // The caller holds the issuer's lock.
 func (h *Issuers) rewrite(ctx context.Context, issuer *hostedIssuer, edit func(d *document)) error {
-	d := issuer.document.Load().clone()
+	before := issuer.document.Load()
+	d := before.clone()
 	edit(d)
+	d.noteEndedKeys(before)
 	h.updateLastUses(d)
 	value, err := d.encode()
 	if err == nil {
-		err = h.options.Revocations.Change(ctx, issuer.document.Load().access(issuer.id), d.access(issuer.id))
+		err = h.options.Revocations.Change(ctx, before.access(issuer.id), d.access(issuer.id))
 	}
 	if err == nil {
 		err = h.options.Store.PutState(context.WithoutCancel(ctx), stateSpace, issuer.id, value)
@@ -315,5 +318,10 @@ func (h *Issuers) rewrite(ctx context.Context, issuer *hostedIssuer, edit func(d
 		return fmt.Errorf("saving the issuer's document: %w", err)
 	}
 	issuer.document.Store(d)
+	if !slices.Equal(before.EndedKeys, d.EndedKeys) {
+		h.mu.Lock()
+		h.indexEndedKeys(issuer, before.EndedKeys)
+		h.mu.Unlock()
+	}
 	return nil
 }

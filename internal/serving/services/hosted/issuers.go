@@ -32,6 +32,7 @@ type Issuer struct {
 	PlanUntil    time.Time    `json:"planUntil,omitzero"` // when it ends; zero: never
 	Reason       string       `json:"reason,omitzero"`    // the operator's reason for the status
 	APIKeys      []APIKey     `json:"apiKeys"`            // oldest first
+	EndedKeys    []EndedKey   `json:"-"`                  // the latest first
 	Pending      []DomainTask `json:"pendingDomains"`
 
 	// The times of a verified domain; zero if there is no such time.
@@ -160,6 +161,7 @@ func (h *Issuers) describe(issuer *hostedIssuer, record *protocol.Issuer) Issuer
 		CreatedBy: d.CreatedBy,
 		Reason:    d.Reason,
 		APIKeys:   h.describeKeys(d),
+		EndedKeys: d.describeEndedKeys(),
 		Disputed:  d.Active.Disputed,
 	}
 	now := h.options.Now()
