@@ -1,0 +1,34 @@
+package api_test
+
+import (
+	"strings"
+	"testing"
+
+	"mirnode/internal/serving/services/accounts"
+)
+
+func TestWebhooksPageListsWhatWasNeverDelivered(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited, unlimited)
+	shop, owner := w.publisher(t, "Shop"), w.members[accounts.RoleOwner]
+	w.adopt(shop)
+	h := &hooked{publisher: shop, t: t}
+	expect(t, shop.post(t, "/webhooks", `{"url":"`+w.receiver.URL+`","types":["link.accepted"]}`), 201, "")
+	if text := textOf(owner.send("GET", "/portal/webhooks", "")); strings.Contains(text, "never delivered") {
+		t.Errorf("a new webhook is said to have missed events:\n%s", text)
+	}
+	w.receiver.down.Store(true)
+	refused := h.test()
+	w.receiver.choose.Store(new(func(id string) int {
+		if id == refused {
+			return 400
+		}
+		return 200
+	}))
+	until(t, func() bool {
+		h.test()
+		return len(h.state().PassedOver) > 0
+	})
+	owner.wantText("/portal/webhooks", "Events that were never delivered: 1",
+		"test (ID "+refused+") was refused with the status 400.")
+}
