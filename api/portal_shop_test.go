@@ -3,6 +3,7 @@ package api_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"mirnode/internal/serving/services/accounts"
 )
@@ -31,4 +32,20 @@ func TestWebhooksPageListsWhatWasNeverDelivered(t *testing.T) {
 	})
 	owner.wantText("/portal/webhooks", "Events that were never delivered: 1",
 		"test (ID "+refused+") was refused with the status 400.")
+}
+
+func TestAnExpiredAPIKeyIsMarked(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t)
+	shop, owner := w.publisher(t, "Shop"), w.members[accounts.RoleOwner]
+	w.adopt(shop)
+	key := map[string]any{"label": "Stall", "scopes": []string{"events"}, "expires": w.clock.Now().Add(2 * time.Minute)}
+	expect(t, owner.send("POST", "/issuers/"+shop.id+"/api-keys", encoded(key)), 201, "")
+	for _, expired := range []bool{false, true} {
+		text := textOf(owner.send("GET", "/portal/api-keys", ""))
+		if strings.Contains(text, "Stall Expired") != expired || strings.Contains(text, "· Expires") == expired {
+			t.Errorf("want the key shown with expired = %t:\n%s", expired, text)
+		}
+		w.clock.advance(2 * time.Minute)
+	}
 }
