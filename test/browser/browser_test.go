@@ -99,11 +99,15 @@ func TestOtherEngines(t *testing.T) {
 	runScripts(t, "engines/*.test.mjs", cluster.Options{Nodes: 1, Accounts: true})
 }
 
-// receiver returns the address of a webhook's receiver at boots.test.
+// receiver returns the address of a webhook's receiver at boots.test. Below /gone, it accepts only
+// the challenge.
 func receiver(t *testing.T, c *clustertest.Cluster) string {
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var event struct{ Data struct{ Challenge string } }
 		json.NewDecoder(r.Body).Decode(&event)
+		if r.URL.Path == "/gone" && event.Data.Challenge == "" {
+			w.WriteHeader(http.StatusGone)
+		}
 		w.Write([]byte(event.Data.Challenge))
 	}))
 	certificate, err := c.Certificate("boots.test")

@@ -179,18 +179,26 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   assert.throws(() => mir("history", ...shop), /API key/);
 
   await follow(page, "Webhooks");
+  await type(page, "HTTPS address", `${process.env.RECEIVER}/gone`);
+  await push(page, "Add the webhook");
+  await push(page, "I have copied it");
+  await push(page, "Send a test");
+  await see(page, /The test event has not arrived at \S+gone: it answered 410 Gone/);
+  await see(page, "No events have been sent since");
+  await push(page, "Send a test");
+  await see(page, "No webhook is enabled");
   await type(page, "HTTPS address", process.env.RECEIVER);
   await push(page, "Add the webhook");
   assert.match(await copy(page, "Webhook secret"), /^whsec_/);
   await push(page, "I have copied it");
   await push(page, "Send a test");
-  await see(page, "A test event is on its way");
+  await see(page, `The test event arrived at ${process.env.RECEIVER}.`);
   await look(page, "portal-webhooks");
   await follow(page, "Usage and limits");
   await page.locator("li", { hasText: /Events, this month\s*102/ }).waitFor();
   await look(page, "portal-usage");
   await follow(page, "Audit log");
-  await page.locator("li", { hasText: "owner@boots.example added the webhook https://boots.test" }).waitFor();
+  await page.locator("li", { hasText: "owner@boots.example added the webhook https://boots.test" }).first().waitFor();
   await look(page, "portal-audit");
   assert.match(readFileSync((await save(page, "audit.csv", page.getByRole("link", { name: "Download all" }))).path, "utf8"), /POST \/events/);
 });
