@@ -145,6 +145,8 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, /^This server found no events for the ID “04711”\. Is it written exactly as in your events.*domain\.$/);
   await type(page, "ID of the user to erase", "4711");
   await push(page, "Erase the events");
+  await page.getByRole("dialog").getByText("the user “4711”").waitFor();
+  await look(page, "portal-erase");
   await push(page, "Cancel");
   await page.locator("[aria-busy=true]").waitFor({ state: "detached" });
   assert.equal(await page.locator("#claims li", { hasText: "account.verified" }).count(), 1);

@@ -121,12 +121,22 @@ export async function sure(button, consequence) {
   return await choice("#sure") === "yes";
 }
 
+/**
+ * Returns a question with the values of a form's fields in place of their names in braces.
+ * @param {string} question @param {HTMLFormElement} form
+ */
+function withValues(question, form) {
+  const values = new FormData(form);
+  return question.replace(/\{(?<name>\w+)\}/g, (placeholder, name) => String(values.get(name) ?? placeholder));
+}
+
 /** @param {HTMLElement} asked @param {HTMLElement} button @param {HTMLFormElement} form */
 async function start(asked, button, form) {
   const { do: name = "", id = "", dialog, ask: consequence } = asked.dataset;
   const section = button.closest("section"), focused = asked.contains(document.activeElement);
   await run(button, async () => {
-    if (consequence && !await sure(button, consequence) || dialog && await choice(dialog) !== "yes") return;
+    if (consequence && !await sure(button, withValues(consequence, form))) return;
+    if (dialog && await choice(dialog) !== "yes") return;
     const message = await confirming(() => actions[name](id, new FormData(form), form));
     await refresh();
     return message;
