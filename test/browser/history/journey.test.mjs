@@ -195,6 +195,8 @@ test("a history follows its customer", async () => {
   assert.equal(await page.getByRole("heading", { level: 2 }).first().textContent(), "Your history");
   await look(page, "account-history");
   await press(page, "Unlink books.test");
+  await see(page, "you will need a new code from books.test");
+  await press(page, "Yes, continue");
   await see(page, "The platform has been unlinked");
   assert.equal(events(...user, ...books.server), 4);
   assert.equal(events(...user, ...boots.server), 12);
