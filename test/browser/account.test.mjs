@@ -96,6 +96,17 @@ test("hostile names are text", async () => {
   await look(page, "account-hostile-program");
   assert.equal(await page.locator("main img, main a, main script").count(), 0);
   await press(page, `Remove ${names[0]}`);
+  await see(page, "You will no longer be able to log in with this passkey.");
+  await look(page, "account-remove-passkey");
+  await press(page, "Yes, continue");
   await see(page, "The passkey has been removed.");
   assert.equal(await page.locator("#passkeys").getByRole("listitem").count(), 2);
+  await press(page, `Remove ${names[1]}`);
+  await press(page, "Yes, continue");
+  await page.locator("#passkeys").getByText(names[1]).waitFor({ state: "detached" });
+  await press(page, `Remove ${names[2]}`);
+  await see(page, "This is your only passkey.");
+  await press(page, "Cancel");
+  await page.reload();
+  assert.equal(await page.locator("#passkeys").getByRole("listitem").count(), 1);
 });
