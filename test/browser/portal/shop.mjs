@@ -127,6 +127,8 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await look(page, "portal-customers");
 
   const customer = await arrive(t, "/account", "customer@example.org");
+  const device = await customer.context().newCDPSession(customer);
+  await device.send("Emulation.setTimezoneOverride", { timezoneId: "Europe/Berlin" });
   await type(customer, "Link code", code);
   await loading(customer, () => push(customer, "Continue"));
   await loading(customer, () => push(customer, "Link without sharing"));
@@ -134,8 +136,13 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(customer, "1 completed transaction");
   await enter(customer.getByText("Your latest private events"));
   assert.equal(saltOf(await save(customer, "mine.json", customer.getByRole("link", { name: /^account.verified/ }))), salt);
+  await see(customer, /From 16 February 2026 to .* \(UTC\)/);
+  await see(customer, "16 February 2026, 10:30 UTC");
   mir("history", ...shop);
+  await customer.reload();
+  const askedAt = await customer.locator("#asked time").first().innerText();
   await follow(customer, "See who asked about you");
+  assert.equal(await customer.locator("main time").first().innerText(), askedAt);
   await see(customer, "boots.test (“Boots & Sons”) received the counts of your events");
 
   await follow(page, "Events");

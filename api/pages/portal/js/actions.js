@@ -12,8 +12,13 @@ const actions = {};
 /** @param {Record<string, Action>} more */
 export const define = (more) => Object.assign(actions, more);
 
-/** Shows times as they are where the person is. @param {ParentNode} within */
+/**
+ * Shows times as they are where the person is. A page with data-utc stays in UTC, because it also has a history's
+ * days. Nodes exchange those as whole days in UTC, which cannot be converted.
+ * @param {ParentNode} within
+ */
 function localTimes(within) {
+  if (document.querySelector("main[data-utc]")) return;
   const format = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" });
   for (const shown of within.querySelectorAll("time")) shown.textContent = format.format(new Date(shown.dateTime));
 }
