@@ -174,7 +174,13 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await page.locator("#claims li", { hasText: "account.verified" }).waitFor();
   await push(page, "Erase the events");
   await push(page, "Yes, continue");
-  await see(page, "The request is published. Keep its ID");
+  const published = await page.getByText("The request is published. To check on it later").innerText();
+  const progress = await page.context().newPage();
+  await progress.goto(published.match(/http\S+$/)[0]);
+  await see(progress, '"erased":1');
+  await progress.close();
+  assert.match(mir(...published.match(/“mir (?<command>[^”]+)”/).groups.command.split(" ")), /node1\.test/);
+  await look(page, "portal-erased");
   await page.locator("#erased li", { hasText: "node1.test has applied the request. Events erased: 1." }).waitFor();
 
   await follow(page, "API keys");

@@ -66,7 +66,7 @@ async function erase(asked) {
     if (!nodes.some(({ state }) => state === "unknown" || state === "unsupported" && check < ERASURE_CHECKS / 2)) break;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }
-  const logged = text("do.erase.logged", status.erasureId);
+  const logged = text("do.erase.logged", status.erasureId, location.origin);
   if (erasedPrivate > 0) return `${text("do.erase.also", erasedPrivate)} ${logged}`;
   const foundNothing = status.state === "applied" && status.erased + status.kept === 0;
   return foundNothing ? `${text("do.erase.nothing", userExternalId)} ${logged}` : logged;
