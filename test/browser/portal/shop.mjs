@@ -88,8 +88,20 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await push(page, "Send the list");
   await see(page, "0 new, 3 already recorded, 1 left out.");
 
-  await type(page, "User ID in your system", "4711");
+  await type(page, "User ID in your system", "NULL");
+  await type(page, /^Event type *$/, "account.verifed");
+  await push(page, "Send the event");
+  await see(page, "“User ID in your system” is a placeholder for a missing value. Send the user's ID");
+  await type(page, "User ID in your system", "4711 ");
+  await push(page, "Send the event");
+  await see(page, "“Event type” is not known. Did you mean account.verified?");
   await type(page, /^Event type *$/, "account.verified");
+  const when = page.getByLabel("Date and time"), now = await when.inputValue();
+  await when.fill("2099-01-01T10:00:01");
+  await push(page, "Send the event");
+  await see(page, /^“Date and time \(local\)” is in the future\. Enter when the event happened[^Z]*$/);
+  await look(page, "portal-event-refused");
+  await when.fill(now);
   await push(page, "Send the event");
   await page.locator("#claims li", { hasText: "account.verified" }).waitFor();
   const saltOf = ({ path }) => JSON.parse(readFileSync(path, "utf8")).salt;
@@ -146,6 +158,10 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(customer, "boots.test (“Boots & Sons”) received the counts of your events");
 
   await follow(page, "Events");
+  await type(page, "ID of the user to erase", "4711 ");
+  await push(page, "Erase the events");
+  await push(page, "Yes, continue");
+  await see(page, "“ID of the user to erase” has white space around it.");
   await type(page, "ID of the user to erase", "04711");
   await push(page, "Erase the events");
   await push(page, "Yes, continue");

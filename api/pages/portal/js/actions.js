@@ -135,6 +135,21 @@ function withValues(question, form) {
   return question.replace(/\{(?<name>\w+)\}/g, (placeholder, name) => String(values.get(name) ?? placeholder));
 }
 
+/**
+ * Returns an error in the words of a form. The API begins a refusal with the name of a member, and the field whose
+ * data-member has that name gives its label instead. The field's data-hint replaces a hint that is meant for programs.
+ * @param {unknown} error @param {HTMLFormElement} form
+ */
+function inWordsOf(error, form) {
+  if (!(error instanceof Refusal)) return error;
+  const [member, ...complaint] = (error.body.error ?? "").split(" ");
+  const field = [...form.querySelectorAll("input")].find((input) => input.dataset.member === member);
+  if (!field) return error;
+  const label = field.labels?.[0].textContent?.trim();
+  const hint = field.dataset.hint ?? error.body.hint;
+  return new Refusal(error.status, { error: text("do.field", label, complaint.join(" ")), hint });
+}
+
 /** @param {HTMLElement} asked @param {HTMLElement} button @param {HTMLFormElement} form */
 async function start(asked, button, form) {
   const { do: name = "", id = "", dialog, ask: consequence } = asked.dataset;
@@ -142,7 +157,9 @@ async function start(asked, button, form) {
   await run(button, async () => {
     if (consequence && !await sure(button, withValues(consequence, form))) return;
     if (dialog && await choice(dialog) !== "yes") return;
-    const message = await confirming(() => actions[name](id, new FormData(form), form));
+    const message = await confirming(() => actions[name](id, new FormData(form), form)).catch((error) => {
+      throw inWordsOf(error, form);
+    });
     await refresh();
     return message;
   });

@@ -33,6 +33,7 @@ export class Refusal extends Error {
   constructor(status, body, headers) {
     super(body.error ? [body.error, body.hint ?? ""].filter(Boolean).map(sentence).join(" ") : text("do.silent"));
     this.status = status;
+    this.body = body;
     this.confirm = body.confirm === true;
     /** After so many seconds it may succeed; 0 if the node does not say. */
     this.wait = Number(headers?.get("Retry-After") ?? 0);
