@@ -1,6 +1,8 @@
 package api_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,4 +50,19 @@ func TestAnExpiredAPIKeyIsMarked(t *testing.T) {
 		}
 		w.clock.advance(2 * time.Minute)
 	}
+}
+
+func TestPartialTotalsSayHowToCountEverything(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited, unlimited)
+	shop, owner := w.partner(t, "boots.example"), w.members[accounts.RoleOwner]
+	w.adopt(shop.publisher)
+	var events []string
+	for customer := range 5001 {
+		events = append(events, event(fmt.Sprint("c", customer), "transaction.completed", at))
+	}
+	for batch := range slices.Chunk(events, 1000) {
+		expect(t, shop.post(t, "/events?receipts=false", "["+strings.Join(batch, ",")+"]"), 200, "")
+	}
+	owner.wantText("/portal/customers", "your latest 5000 events", "mir events list --all --type transaction.completed")
 }

@@ -127,6 +127,8 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   assert.equal(await page.getByRole("link", { name: "Sign files" }).count(), 0, "a shop is shown a newsroom's tabs");
   const cells = (table) => page.locator(`${table} td`).allInnerTexts();
   assert.deepEqual(await cells("#totals"), ["transaction.completed", "100", "100", "account.verified", "1", "1"]);
+  const listed = mir("events", "list", "--all", "--type", "transaction.completed", "--api-key-file", "server.key");
+  assert.equal(listed.match(/transaction\.completed/g).length, 100, "the command under partial totals counts wrongly");
   await type(page, "User ID in your system", "<b>nobody");
   await push(page, "Look up");
   await see(page, "There are no events for the customer <b>nobody.");
