@@ -104,6 +104,11 @@ func TestConsentAndItsLogInKeepTheLanguage(t *testing.T) {
 		wantArabic("a useless link", phone.form("/auth/magic-link/consume", url.Values{"token": {token}}))
 	}
 	wantArabic("the preview", phone.send("GET", consent, ""))
-	wantLanguage(t, "the account", phone.send("GET", "/account", ""), "en")
+	s.share(phone, s.boots, "4711", true)
+	s.counts(s.boots, 10)
+	expect(t, s.books.send(t, "POST", "/issuers/"+s.books.id+"/events/erase", customer4711), 201, "")
+	wantArabic("the account", phone.send("GET", "/account", ""))
+	wantArabic("who asked", phone.send("GET", "/account/queries", ""))
+	wantLanguage(t, "a German browser's account", s.anna.send("GET", "/account", "", "Accept-Language", "de"), "de")
 	wantLanguage(t, "the switch", phone.send("GET", consent+"&lang=en", ""), "en")
 }

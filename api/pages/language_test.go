@@ -72,7 +72,8 @@ func TestTranslatedPagesUseOnlyTranslatedTexts(t *testing.T) {
 	usedKey := regexp.MustCompile(`\b(?:t|phrase|list) "(?P<key>[a-z]+\.[\w.-]+)"`)
 	for _, name := range strings.Fields(`html/lookup html/share html/next html/parts html/refused
 		portal/html/linking portal/html/answer portal/html/dialogs portal/html/head portal/html/login
-		portal/html/sent portal/html/link portal/html/refused`) {
+		portal/html/sent portal/html/link portal/html/refused portal/html/account portal/html/history
+		portal/html/queries`) {
 		source, err := os.ReadFile(name + ".html")
 		if err != nil {
 			t.Fatal(err)

@@ -16,8 +16,8 @@ import (
 // has named.
 const languageLifetime = time.Hour
 
-// translatedPages are the consent page and those of its log-in.
-var translatedPages = []string{pageLinking, pageLogIn, pageSent, pageLink, pageRefused}
+// translatedPages are the consent page, those of its log-in, and those of the account.
+var translatedPages = []string{pageLinking, pageLogIn, pageSent, pageLink, pageRefused, pageAccount, pageQueries}
 
 // chooseLanguage returns the language of a translated page, and remembers one that the query names.
 func chooseLanguage(c *gin.Context) language.Choice {

@@ -21,7 +21,7 @@ const (
 	ReturnCookie = "__Host-mir-return"
 	// MarkCookie shows that the browser has logged in before, and so may use the reserve of links.
 	MarkCookie = "__Host-mir-known"
-	// LanguageCookie has the language that the person has chosen for the log-in and the consent page.
+	// LanguageCookie has the language that the person has chosen for the log-in and the pages behind it.
 	LanguageCookie = "__Host-mir-language"
 
 	hostPrefix = "__Host-"

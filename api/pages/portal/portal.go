@@ -61,6 +61,7 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"keysByPerson": keysByPerson, "showsRecord": showsRecord, "contains": slices.Contains[[]string],
 		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning,
 		"signOf": signOf, "haveSeveralKeys": haveSeveralKeys,
+		"day": l.Date, "device": func(stored string) string { return accounts.TranslateDevice(stored, l) },
 		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))
 })

@@ -158,6 +158,21 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await follow(customer, "See who asked about you");
   assert.equal(await customer.locator("main time").first().innerText(), askedAt);
   await see(customer, "boots.test (“Boots & Sons”) received the counts of your events");
+  await loading(customer, () => customer.getByRole("link", { name: "Deutsch" }).click());
+  await see(customer, "hat die Anzahl Ihrer Ereignisse bei boots.test erhalten");
+  await look(customer, "queries-de");
+  await customer.goto("/account");
+  await push(customer, "Zusammenfassung teilen für boots.test");
+  await see(customer, "Sie teilen jetzt eine Zusammenfassung");
+  await see(customer, "Nicht mehr teilen");
+  await look(customer, "account-de");
+  await push(customer, "Trennen: boots.test");
+  await see(customer, "einen neuen Code von boots.test");
+  await look(customer, "account-unlink-de");
+  for (const language of ["ar", "es", "fr", "pt"]) {
+    await customer.goto(`/account?lang=${language}`);
+    await look(customer, `account-${language}`);
+  }
 
   await follow(page, "Events");
   await type(page, "ID of the user to erase", "4711 ");

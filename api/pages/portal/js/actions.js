@@ -121,7 +121,7 @@ export async function confirming(work) {
 
 /** Asks whether to go on with a button's action. @param {HTMLElement} button @param {string} consequence */
 export async function sure(button, consequence) {
-  element("#sure h2").textContent = `${button.ariaLabel ?? button.textContent}?`;
+  element("#sure h2").textContent = text("do.question", button.ariaLabel ?? button.textContent);
   element("#sure p").textContent = consequence;
   return await choice("#sure") === "yes";
 }

@@ -60,6 +60,35 @@ func (d Device) describe(in *language.Language) string {
 	return in.Text("device", d.Browser, d.System)
 }
 
+// TranslateDevice returns the Device of a stored session or event, which is in English, in another
+// language. It returns a text that it does not know, such as a program's name, unchanged.
+func TranslateDevice(stored string, in *language.Language) string {
+	if key, known := otherActors[stored]; known {
+		return in.Text(key)
+	}
+	// Device.String writes the names of the families, so they can be read back from its result.
+	device := Device{Browser: browsers.namedIn(stored), System: systems.namedIn(stored)}
+	if device.String() != stored {
+		return stored
+	}
+	return device.describe(in)
+}
+
+// otherActors has the keys of the texts for what an event names in place of a device.
+var otherActors = map[string]string{
+	byPlatform: "device.platform", byInvitation: "device.invitation", byOperator: "device.operator",
+}
+
+// namedIn returns the name of a family that is part of a description, or "".
+func (f families) namedIn(description string) string {
+	for _, family := range f {
+		if strings.Contains(" "+description+" ", " "+family.name+" ") {
+			return family.name
+		}
+	}
+	return ""
+}
+
 // fingerprint is the keyed hash of a device, which is stored with a link.
 func (k *keys) fingerprint(d Device) []byte { return keyedHash(k.device, d.Browser+"\n"+d.System) }
 

@@ -133,7 +133,7 @@ func (a *Accounts) handOver(tx kv.Tx, id []byte, o *organisation) error {
 	heir := o.heir()
 	heir.Role = RoleOwner
 	return errors.Join(organisationsTable.put(a.keys, tx, id, o),
-		a.record(tx, heir.Account, Event{Kind: EventRole, Device: "the operator", Detail: "owner of " + o.Name}))
+		a.record(tx, heir.Account, Event{Kind: EventRole, Device: byOperator, Detail: "owner of " + o.Name}))
 }
 
 // LogOut ends all sessions of the account of an ID or an e-mail address.
@@ -143,6 +143,9 @@ func (a *Accounts) LogOut(name string) error {
 		if err != nil {
 			return err
 		}
-		return a.end(tx, &Session{account: id, Device: "the operator"}, keysOf(tx.Bucket([]byte(sessionsTable)), id))
+		return a.end(tx, &Session{account: id, Device: byOperator}, keysOf(tx.Bucket([]byte(sessionsTable)), id))
 	})
 }
+
+// byOperator stands in place of a device in the events that the operator causes.
+const byOperator = "the operator"
