@@ -170,12 +170,12 @@ func (a *Accounts) begun(session string, options any, data *webauthn.SessionData
 	return &Ceremony{ID: id, Options: options}
 }
 
-const noPasskeyHint = "log in with an email link, and then add a passkey"
+const logInByMail = "log in with an email link, and then add a passkey"
 
 var (
 	errLateCeremony = refusal.New(refusal.Invalid, "try again",
 		"this request is more than five minutes old, or has already been answered")
-	errNoPasskey     = refusal.New(refusal.Unauthenticated, noPasskeyHint, "this node does not know this passkey")
+	errNoPasskey     = refusal.New(refusal.Unauthenticated, logInByMail, "this node does not know this passkey")
 	errNoSuchPasskey = refusal.New(refusal.NotFound, "it may already have been removed; check the list again",
 		"there is no such passkey")
 )
@@ -240,7 +240,7 @@ func (a *Accounts) withPasskey(ceremony string, answer []byte, use func(kv.Tx, *
 			return errNoPasskey
 		}
 		if err != nil {
-			return refusal.New(refusal.Unauthenticated, noPasskeyHint, "the passkey was not accepted: %v", err)
+			return refusal.New(refusal.Unauthenticated, logInByMail, "the passkey was not accepted: %v", err)
 		}
 		if used.Authenticator.CloneWarning {
 			return refusal.New(refusal.Unauthenticated, "log in with an email link, and remove this passkey",
