@@ -102,5 +102,6 @@ func (a *API) chooseIssuer(c *gin.Context, v *portal.View) (err error) {
 	}
 	v.Issuer = state.Describe()
 	v.HasEventKeys = a.Events != nil && len(a.Events.Service.Keys(id, v.Caller.Domain)) > 0
+	v.IsShop = a.Events != nil && a.Events.Service.CanWithdraw(id)
 	return nil
 }

@@ -36,7 +36,7 @@ var portalTabs = map[string][]portalPart{
 	"departure":  {portalKeys, portalChecklist, portalCredentials, portalSuspects, portalClaims, portalReviews},
 	"assertions": {portalKeys, portalList, portalConflicts, portalCounts},
 	"assertion":  {portalKeys, portalAssertion, portalConflicts, portalContesting},
-	"events":     {portalKeys, portalChecklist, portalEvents(100)},
+	"events":     {portalKeys, portalChecklist, portalEvents(100), portalLastRun},
 	"customers":  {portalTotals},
 	"team":       {portalKeys, portalCredentials},
 	"domain":     {portalKeys, portalChecklist, portalWatched, portalReported},

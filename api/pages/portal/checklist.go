@@ -54,6 +54,8 @@ func (v *View) Next() Step {
 		return Step{"records", "sign"}
 	case v.Manages() && len(v.EventKeys) > 0 && !v.SignsEvents():
 		return Step{"record", "events"}
+	case v.Manages() && v.IsShop && !v.HasEventKeys && v.Caller.Domain != "":
+		return Step{"restart", "events"}
 	case v.SignsEvents() && !isAtWork:
 		return Step{"events", "events"}
 	case v.SignsEvents() && !hasKey: // a shop needs no key for files

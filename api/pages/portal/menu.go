@@ -37,7 +37,7 @@ func (v *View) showsFiles() bool {
 	return len(v.Hosted.Record.Keys) > 0 || slices.Contains(filesTabs, v.Tab) || !v.showsEvents()
 }
 
-func (v *View) showsEvents() bool { return v.HasEventKeys || slices.Contains(eventsTabs, v.Tab) }
+func (v *View) showsEvents() bool { return v.IsShop || slices.Contains(eventsTabs, v.Tab) }
 
 // menu has the tabs that are always in sight, and those that a phone folds away.
 type menu struct{ First, More []string }

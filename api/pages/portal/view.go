@@ -72,6 +72,7 @@ type View struct {
 	Organisation *accounts.Organisation
 	Caller       hosted.Caller
 	HasEventKeys bool // the node has keys with which it signs the issuer's events
+	IsShop       bool // it has such keys for any domain, including an earlier one
 
 	// Each tab has those that it shows.
 	Team
@@ -82,7 +83,8 @@ type View struct {
 	Claims      []*protocol.Claim
 	Private     map[string]bool // the IDs of those Claims that are private events
 	EventKeys   []client.EventKey
-	Visibility  string // of future events
+	LastRun     *client.EventRun // of private events; nil for none
+	Visibility  string           // of future events
 	Watched     []client.WatchedKey
 	Reported    map[string]bool // the fingerprints of those Watched keys that a report names
 	Webhooks    []client.Webhook

@@ -37,6 +37,23 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, "Lines (1): 103");
   await look(page, "portal-events");
 
+  const sendList = async (content, outcome) => {
+    await choose(page, "Choose a CSV", file("list.csv", `userExternalId,eventType,occurredAt\n${content}`));
+    await push(page, "Send the list");
+    await see(page, outcome);
+  };
+  await sendList("4700,transaction.completed,2026-02-15T23:30:00Z\n4701,transaction.completed,2026-02-16T00:30:00Z\n", "they would count twice");
+  const wrong = Array.from({ length: 250 }, (_, i) => `${5000 + i},transaction.refunded,2026-02-17T09:00:01Z\n`).join("");
+  await sendList(wrong, "250 new, 0 already recorded");
+  await see(page, "Private events that it stored: 250.");
+  await push(page, "Undo this list");
+  await page.getByRole("dialog").getByText("will be removed: 250.").waitFor();
+  await look(page, "portal-undo");
+  await push(page, "Yes, continue");
+  await see(page, "Events removed: 250. Now send the right list.");
+  assert.equal(await page.locator("#claims li", { hasText: "transaction.refunded" }).count(), 0);
+  await look(page, "portal-undone");
+
   const head = "userExternalId,eventType,occurredAt\n", row = "4700,transaction.completed,2026-02-15T23:30:12Z\n";
   for (const [content, outcome] of [
     [Buffer.from(`\ufeff${(head + row).replaceAll(",", "\t")}`, "utf16le"), "0 new, 1 already recorded, 0 left out."],
@@ -182,7 +199,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await type(page, "ID of the user to erase", "04711");
   await push(page, "Erase the events");
   await push(page, "Yes, continue");
-  await see(page, /^This server found no events for the ID “04711”\. Is it written exactly as in your events.*domain\.$/);
+  await see(page, /^This server found no events for the ID “04711”\. Is it written exactly as in your events.*before\.$/);
   await type(page, "ID of the user to erase", "4711");
   await push(page, "Erase the events");
   await page.getByRole("dialog").getByText("the user “4711”").waitFor();
@@ -194,6 +211,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await push(page, "Yes, continue");
   await see(page, "Private events erased: 2.");
   assert.equal(await page.locator("#claims li", { hasText: "account.verified" }).count(), 0);
+  await sendList("4711,transaction.completed,2026-01-01T09:00:01Z\n", "because their customer has");
 
   await page.getByText("Change this for future events").press("Enter");
   await enter(page.getByLabel("Private (recommended)"), "ArrowDown");

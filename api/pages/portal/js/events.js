@@ -1,7 +1,7 @@
 // The page of events: one from a form, or a list from a file.
 import { onFiles } from "../../js/files.js";
 import { define, refresh } from "./actions.js";
-import { ask, download, element, issuer, nodeTime, Refusal, request, run, text } from "./common.js";
+import { ask, download, element, issuer, make, nodeTime, Refusal, request, run, text } from "./common.js";
 import { form, listReader, open, remember } from "./eventlist.js";
 import { patiently, withProgress } from "./many.js";
 import { allowChecks, deferChecks, membersOf } from "./portal.js";
@@ -10,15 +10,16 @@ const BATCH = 200;
 
 async function sendList() {
   const { rows, read, refusals } = listReader(), counts = { made: 0, known: 0 };
-  let warned = false;
+  const name = crypto.randomUUID(); // of the run, by which the whole list can be undone
   remember();
   /** Sends events, and leaves those in the list that the node cannot take yet. @param {ReturnType<typeof read>} waiting */
   async function send(waiting) {
-    const answer = await request("POST", "/events?receipts=false", waiting.map(({ event }) => event)), sent = waiting.splice(0);
+    const answer = await request("POST", "/events?receipts=false", waiting.map(({ event }) => event), { "Mir-Run": name });
+    const sent = waiting.splice(0);
     let busy;
     for (const result of (await answer.json()).results) {
-      if (result.warning) warned = true;
       if (result.status < 300) counts[result.duplicate ? "known" : "made"]++;
+      else if (result.status === 410) refusals.add(sent[result.index].line, new Refusal(410, { error: text("do.list.erased") }));
       else if (result.status !== 429 && result.status !== 503) refusals.add(sent[result.index].line, new Refusal(result.status, result));
       else waiting.push(sent[result.index]), (busy = new Refusal(result.status, result, answer.headers));
     }
@@ -31,7 +32,7 @@ async function sendList() {
     if (waiting.length > 0) await patiently(() => send(waiting));
   }).finally(() => refusals.show());
   form.hidden = refusals.count === 0;
-  return warned ? `${summary()} ${text("do.list.near")}` : summary();
+  return summary();
 }
 
 /** @typedef {{node: string, state: string, erased: number, kept: number, dueAt?: string}} Progress */
@@ -46,38 +47,54 @@ function erasureLine({ node, state, erased, kept, dueAt }) {
   return line;
 }
 
-/** Has a user's claims erased, and shows which nodes have done so. @param {HTMLFormElement} asked */
-async function erase(asked) {
-  const userExternalId = new FormData(asked).get("erased");
-  let status = await ask("POST", `/issuers/${issuer}/events/erase`, { userExternalId });
-  asked.reset();
-  const erasedPrivate = status.erasedPrivate ?? 0;
-  if (status.unlogged) {
-    element("#erased").replaceChildren();
-    return erasedPrivate > 0 ? text("do.erase.private", erasedPrivate) : text("do.erase.nothing", userExternalId);
-  }
-  for (let check = 0; check < ERASURE_CHECKS; check++) {
+/** @typedef {Progress & {erasureId: string, domain: string, unlogged?: boolean, peers?: Progress[]}} Erasure */
+
+/** Shows which nodes have applied a request, until it has spread. @param {Erasure} logged */
+async function follow(logged) {
+  const list = make("ul", "rows");
+  element("#erased").append(list);
+  for (let check = 0, status = logged; check < ERASURE_CHECKS; check++) {
     // The request is logged, so a failed check must not look like a failed erasure.
-    status = await ask("GET", `/erasures/${status.erasureId}?peers=true`).catch(() => status);
-    /** @type {Progress[]} */
+    status = await ask("GET", `/erasures/${logged.erasureId}?peers=true`).catch(() => status);
     const nodes = [status, ...(status.peers ?? [])];
-    element("#erased").replaceChildren(...nodes.map(erasureLine));
+    list.replaceChildren(...nodes.map(erasureLine));
     // A peer that does not support requests may need a moment to honour a notice instead.
     if (!nodes.some(({ state }) => state === "unknown" || state === "unsupported" && check < ERASURE_CHECKS / 2)) break;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }
-  const logged = text("do.erase.logged", status.erasureId, location.origin);
-  if (erasedPrivate > 0) return `${text("do.erase.also", erasedPrivate)} ${logged}`;
-  const foundNothing = status.state === "applied" && status.erased + status.kept === 0;
-  return foundNothing ? `${text("do.erase.nothing", userExternalId)} ${logged}` : logged;
+  return text("do.erase.logged", logged.erasureId, location.origin);
+}
+
+/** Has a user's claims erased at all of the issuer's domains. @param {HTMLFormElement} asked */
+async function erase(asked) {
+  const userExternalId = new FormData(asked).get("erased");
+  const status = await ask("POST", `/issuers/${issuer}/events/erase`, { userExternalId });
+  asked.reset();
+  element("#erased").replaceChildren();
+  /** @type {{erasedPrivate?: number, earlierDomains?: Erasure[]}} */
+  const { erasedPrivate = 0, earlierDomains = [] } = status;
+  /** @type {Erasure[]} */
+  const requests = [status, ...earlierDomains].filter(({ unlogged }) => !unlogged);
+  const said = [];
+  if (status.state === "applied" && erasedPrivate + status.erased + status.kept + earlierDomains.length === 0) {
+    said.push(text("do.erase.nothing", userExternalId));
+  } else if (erasedPrivate > 0) {
+    said.push(text(status.unlogged && earlierDomains.length === 0 ? "do.erase.private" : "do.erase.also", erasedPrivate));
+  }
+  said.push(...await Promise.all(requests.map(follow)));
+  if (status.kept > 0) throw new Error([text("do.erase.left", status.kept), ...said].join(" "));
+  return said.join(" ");
 }
 
 define({
   "send-list": sendList,
   erase: (_, __, asked) => erase(asked),
+  async "undo-run"(id) {
+    const { removed } = await ask("POST", `/issuers/${issuer}/events/runs/${id}/undo`);
+    return text("do.undo.done", removed);
+  },
   async "send-event"(_, __, one) {
-    const { duplicate, warning } = await ask("POST", "/events", membersOf(one));
-    if (warning) return text("do.event.near");
+    const { duplicate } = await ask("POST", "/events", membersOf(one));
     return text(duplicate ? "do.event.known" : "do.event.made");
   },
   async "start-events"(_, __, choice) {
