@@ -1,6 +1,7 @@
 package eventlist
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -164,7 +165,38 @@ func (r *Rules) bind(names []string) (*Columns, *Fault) {
 	if len(r.statuses) > 0 && c.status < 0 {
 		return nil, c.lacks("--status needs to know which column has the status", "Name it with --columns status=NAME.")
 	}
+	if f := c.checkChosenTypes(); f != nil {
+		return nil, f
+	}
 	return c, c.checkUnknown()
+}
+
+// checkChosenTypes refuses to choose rows by a value in the column of types that cannot be a type, because
+// each chosen row would be refused. Such a column holds statuses, although it is called "Type".
+func (c *Columns) checkChosenTypes() *Fault {
+	o := &c.rules.options
+	if c.kind < 0 || len(o.Statuses) > 0 {
+		return nil
+	}
+	column := c.names[c.kind]
+	var statuses []string
+	for _, entry := range o.Where {
+		name, value, _ := strings.Cut(entry, "=")
+		if value = strings.TrimSpace(value); strings.TrimSpace(name) != column {
+			continue
+		}
+		if value == "" || value == everyValue || strings.ContainsAny(value, ".:") {
+			return nil
+		}
+		statuses = append(statuses, value+"="+cmp.Or(o.Type, "TYPE"))
+	}
+	if statuses == nil {
+		return nil
+	}
+	return fault(ReasonColumns,
+		fmt.Sprintf("the column %.60q is read as each event's type, but --where chooses values that are not types", column),
+		"If it holds statuses, choose the rows with --columns "+argument(RoleStatus+"="+column)+" --status "+
+			argument(statuses...))
 }
 
 func (c *Columns) at(role string) int { return slices.Index(c.roles, role) }

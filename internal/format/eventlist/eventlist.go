@@ -149,6 +149,9 @@ func (r *Rules) mapColumn(key, name string) error {
 		return fault(ReasonOption, fmt.Sprintf("--columns: an event has no %.60q", key), hint)
 	case role == roleZone && name == "":
 		r.noZone = true
+	case name == "": // it would match every empty cell
+		return fault(ReasonOption, fmt.Sprintf("--columns: %.60q names no column", key+"="),
+			"Name the column after the equals sign. To leave a column out, use --skip-columns NAME.")
 	case r.mapped[name] != "" && r.mapped[name] != role:
 		return fault(ReasonOption, fmt.Sprintf("--columns gives the column %.60q two roles", name),
 			"To turn statuses into types, use --status VALUE=TYPE.")
