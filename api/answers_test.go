@@ -39,6 +39,7 @@ var answerTypes = map[string]any{
 	"startDomain":    client.DomainTask{},
 	"checkDomain":    client.DomainCheck{},
 	"listApiKeys":    struct{ APIKeys []client.APIKey }{},
+	"showOwnApiKey":  client.OwnAPIKey{},
 	"createApiKey":   client.FreshAPIKey{},
 	"rotateApiKey":   client.FreshAPIKey{},
 

@@ -81,6 +81,7 @@ var guarded = []guardedRoute{
 	{"POST /assertions/batch", (*publisher).newBatch},
 	{"POST /assertions/check", fixed("/assertions/check", `{"type":"ISSUED_BY","files":[{"hash":"`+file("x")+`"}]}`)},
 	{"POST /assertions/lookup", fixed("/assertions/lookup", hashes(file("x")))},
+	{"GET /api-key", fixed("/api-key", "")},
 	{"GET /issuers/:issuerId/api-keys", own("/api-keys", "")},
 	{"GET /issuers/:issuerId/usage", own("/usage", "")},
 	{"POST /issuers/:issuerId/api-keys", own("/api-keys", `{"label":"x"}`)},

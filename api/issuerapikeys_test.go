@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"net/http/httptest"
 	"testing"
 	"time"
 )
@@ -54,4 +55,19 @@ func TestRotationOfAPIKeys(t *testing.T) {
 	want("revoking", news.send(t, "DELETE", keys+"/"+thirdID, "").Code, 200)
 	want("the next request", status(third), 401)
 	want("with a letter too few", status(news.apiKey[:len(news.apiKey)-1]), 401)
+}
+
+func TestAnAPIKeyLearnsItsIssuerAndScopes(t *testing.T) {
+	f := newFixture(t, unlimited)
+	shop := f.newSeller(t, "boots.example")
+	key, id := shop.newAPIKey(t, "audit")
+	ask := func(key string) *httptest.ResponseRecorder { return f.get(t, "/api-key", "x-api-key", key) }
+	answered(t, "without a domain", ask(key), 200, `{"issuerId":"`+shop.id+`","scopes":["audit"]}`)
+	shop.verifies(t, shop.domain)
+	answered(t, "with a domain", ask(key), 200, `"domain":"boots.example"`)
+	shop.badge(t, "SUSPENDED")
+	answered(t, "of a suspended issuer", ask(key), 200, shop.id)
+	answered(t, "without a key", f.get(t, "/api-key"), 401)
+	answered(t, "the revocation", shop.send(t, "DELETE", "/issuers/"+shop.id+"/api-keys/"+id, ""), 200)
+	answered(t, "a revoked key", ask(key), 401)
 }

@@ -43,7 +43,7 @@ var protectedRoutes = map[string][]string{
 	},
 	"it lists what can be revoked": {
 		"GET /issuers/:issuerId/api-keys", "GET /issuers/:issuerId/signing-keys", "GET /webhooks",
-		"GET /issuers/:issuerId", "GET /issuers/:issuerId/events/key",
+		"GET /issuers/:issuerId", "GET /issuers/:issuerId/events/key", "GET /api-key",
 		"GET /links/status", "GET /partners/link/status", "GET /partners/links",
 	},
 	"it reports a stolen key":          {"POST /issuers/:issuerId/events/key/report"},

@@ -28,7 +28,7 @@ const (
 )
 
 // aboutOneself matches the requests that are about whichever issuer sends them, and need no domain.
-var aboutOneself = regexp.MustCompile(`^(POST /assertions/(lookup|check)|GET /feed.*|POST /feed/test|(GET|POST) /webhooks)$`)
+var aboutOneself = regexp.MustCompile(`^(POST /assertions/(lookup|check)|GET /api-key|GET /feed.*|POST /feed/test|(GET|POST) /webhooks)$`)
 
 // guardedRoute is a request that needs somebody. Each call of request returns a new one, which is valid
 // but for who sends it.

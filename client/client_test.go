@@ -310,6 +310,7 @@ func TestRoutes(t *testing.T) {
 		"IssuerAssertions": func() error { return good(c.IssuerAssertions(ctx, issuer.ID, 7, "")) },
 		"StartDomain":      func() error { return good(own.StartDomain(ctx, issuer.ID, "shop.test")) },
 		"APIKeys":          func() error { return good(own.APIKeys(ctx, issuer.ID)) },
+		"OwnAPIKey":        func() error { return good(own.OwnAPIKey(ctx)) },
 		"Operator.Metrics": func() error { return good(operator.Metrics(ctx)) },
 		"Operator.Status":  func() error { return good(operator.Status(ctx)) },
 	} {

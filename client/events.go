@@ -81,8 +81,18 @@ type WithdrawnEvents struct {
 
 // ExportedEventKeys are the private keys for a domain's events, as PEM. They are secret.
 type ExportedEventKeys struct {
-	Domain      string   `json:"domain" answer:"required"`
+	Domain      string   `json:"domain"`                        // "" if the request has forErasure
 	PrivateKeys []string `json:"privateKeys" answer:"required"` // in the order of EventKeys.Keys
+	// ErasureKeys takes the place of both if the request has forErasure, which nodes before 1.0 refuse.
+	// It has the keys of each present or earlier domain with public events, the oldest key of a domain first.
+	ErasureKeys []ErasureKey `json:"erasureKeys,omitzero"`
+}
+
+// ErasureKey is a private key that may be needed to erase a domain's public events.
+type ErasureKey struct {
+	Domain     string `json:"domain"`
+	PrivateKey string `json:"privateKey"` // as PEM
+	Published  bool   `json:"published"`  // when the node last asked the domain
 }
 
 // ImportedSecret is the answer to the import of a subject secret.

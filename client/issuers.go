@@ -243,6 +243,19 @@ type NewAPIKey struct {
 	Expires time.Time `json:"expires,omitzero"` // zero: never
 }
 
+// OwnAPIKey is what a node tells an API key about itself.
+type OwnAPIKey struct {
+	IssuerID string   `json:"issuerId" answer:"required"`
+	Domain   string   `json:"domain,omitempty"` // that the issuer has verified; "" if there is none
+	Scopes   []string `json:"scopes"`
+}
+
+// OwnAPIKey returns the issuer and the scopes of the client's API key. It needs no scope. Nodes
+// before 1.0 answer with 404.
+func (c *Client) OwnAPIKey(ctx context.Context) (*OwnAPIKey, error) {
+	return get[OwnAPIKey](ctx, c, path("api-key"), nil)
+}
+
 // APIKeys returns the issuer's API keys.
 func (c *Client) APIKeys(ctx context.Context, issuer string) ([]APIKey, error) {
 	answer, err := get[APIKeys](ctx, c, path("issuers", issuer, "api-keys"), nil)

@@ -330,6 +330,7 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 		{"TeamKeys", "", func(c C, _ O) error { return only(c.TeamKeys(ctx, s.id)) }},
 		{"ApproveKey", otherID, func(c C, _ O) error { return only(c.ApproveKey(ctx, s.id, fingerprint)) }},
 		{"RevokeKey", otherID, func(c C, _ O) error { return only(c.RevokeKey(ctx, s.id, strings.ToUpper(fingerprint), time.Time{})) }},
+		{"OwnAPIKey", "", func(c C, _ O) error { return only(c.OwnAPIKey(ctx)) }},
 		{"APIKeys", "", func(c C, _ O) error { return only(c.APIKeys(ctx, s.id)) }},
 		{"NewAPIKey", "", func(c C, _ O) error { return only(c.NewAPIKey(ctx, s.id, client.NewAPIKey{Label: "new"})) }},
 		{"RotateAPIKey", "", func(c C, _ O) error { return only(c.RotateAPIKey(ctx, s.id, rotated)) }},

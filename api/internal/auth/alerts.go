@@ -35,10 +35,16 @@ func (a *Authenticator) HandsOut(
 	return func(c *gin.Context, id string) (any, error) {
 		answer, err := do(c, id)
 		if err == nil {
-			a.AlertOwners(secret, id, a.senderName(RowOf(c)))
+			a.AlertOfHandout(c, secret, id)
 		}
 		return answer, err
 	}
+}
+
+// AlertOfHandout tells an issuer's owners that the sender of a request receives a secret. A handler
+// calls it instead of using [Authenticator.HandsOut] if only some of its answers have one.
+func (a *Authenticator) AlertOfHandout(c *gin.Context, secret Secret, issuer string) {
+	a.AlertOwners(secret, issuer, a.senderName(RowOf(c)))
 }
 
 func (a *Authenticator) senderName(row *Row) string {

@@ -53,6 +53,7 @@ type API struct {
 	Parser  Parser
 	Intake  *intake.Intake
 	Events  *partner.Events
+	Setup   *partner.Setup
 	Repeats *partner.Repeats
 
 	Reader  Reader

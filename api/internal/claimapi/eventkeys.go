@@ -5,6 +5,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/services/events"
@@ -17,20 +18,26 @@ func (a *API) showEventKeys(c *gin.Context, id string) (any, error) {
 
 // beginEvents is POST /issuers/{issuerId}/events/key.
 func (a *API) beginEvents(c *gin.Context, id string) (any, error) {
-	chosen, err := wire.DecodeBody(a.Wire, c, decodeVisibility)
+	order, err := wire.DecodeBody(a.Wire, c, decodeBeginning)
 	if err != nil {
 		return nil, err
 	}
-	return a.Events.Begin(c.Request.Context(), a.Wire.ClientKey(c), id, chosen)
+	return a.Setup.Begin(c.Request.Context(), a.Wire.ClientKey(c), id, order.domain, events.Visibility(order.visibility))
 }
 
-func decodeVisibility(document []byte) (_ events.Visibility, err error) {
-	var chosen string
+// beginning is a request to begin with events. Both members are optional.
+type beginning struct{ domain, visibility string }
+
+func decodeBeginning(document []byte) (order beginning, err error) {
+	const hint = `send {"visibility":"private"} or {"visibility":"public"}, or {"domain":"…"} for a domain ` +
+		`that is being verified`
 	if len(document) > 0 {
-		err = wire.ReadShape(document, wire.IssuerLimits, `send {"visibility":"private"} or {"visibility":"public"}`,
-			wire.Shape{{Name: "visibility", Take: wire.TakeText(&chosen)}})
+		err = wire.ReadShape(document, wire.IssuerLimits, hint, wire.Shape{
+			{Name: "visibility", Take: wire.TakeText(&order.visibility)},
+			{Name: "domain", Take: wire.TakeText(&order.domain)},
+		})
 	}
-	return events.Visibility(chosen), err
+	return order, err
 }
 
 // rotateEventKey is POST /issuers/{issuerId}/events/key/rotate.
@@ -51,11 +58,28 @@ func (a *API) withdrawEventKeys(c *gin.Context, id string) (any, error) {
 
 // exportEventKeys is POST /issuers/{issuerId}/events/key/export.
 func (a *API) exportEventKeys(c *gin.Context, id string) (any, error) {
-	if err := a.Wire.NoBody(c); err != nil {
+	forErasure, err := wire.DecodeBody(a.Wire, c, decodeExport)
+	if err != nil {
 		return nil, err
 	}
 	c.Writer.Header()["Cache-Control"] = wire.NoStore
-	return a.Events.ExportKeys(c.Request.Context(), id)
+	export := a.Events.ExportKeys
+	if forErasure {
+		export = a.Events.ErasureKeys
+	}
+	answer, err := export(c.Request.Context(), id)
+	if err == nil && len(answer.PrivateKeys)+len(answer.ErasureKeys) > 0 {
+		a.Auth.AlertOfHandout(c, auth.EventKey, id)
+	}
+	return answer, err
+}
+
+func decodeExport(document []byte) (forErasure bool, err error) {
+	if len(document) > 0 {
+		err = wire.ReadShape(document, wire.IssuerLimits, `send an empty body, or {"forErasure":true}`,
+			wire.Shape{{Name: "forErasure", Take: wire.TakeBool(&forErasure)}})
+	}
+	return forErasure, err
 }
 
 // reportWithEventKey is POST /issuers/{issuerId}/events/key/report.

@@ -50,8 +50,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST /issuers/:issuerId/events/key/rotate", Pays: budget.BySender,
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.rotateEventKey)},
 		{Pattern: "POST /issuers/:issuerId/events/key/export", Pays: budget.ProtectedRead,
-			Handle: own(http.StatusOK, hosted.ActionManageKeys, write,
-				a.Auth.HandsOut(auth.EventKey, a.exportEventKeys))},
+			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.exportEventKeys)},
 		// A report must work whenever an export does. Its notice is charged like any other.
 		{Pattern: "POST /issuers/:issuerId/events/key/report", Pays: budget.ProtectedRead,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.reportWithEventKey)},

@@ -2,6 +2,8 @@ package issuerapi
 
 import (
 	"fmt"
+	"net/http"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -18,6 +20,23 @@ const (
 	labelHint  = `send {"label":"…"}, optionally with "scopes" and "expires"`
 	rotateHint = `send an empty body, or {"overlapSeconds":86400} to keep the old key working for another day`
 )
+
+// showOwnAPIKey is GET /api-key. It needs no scope, because it tells a key only about itself.
+func (a *API) showOwnAPIKey(c *gin.Context) error {
+	caller, err := a.Auth.Caller(c)
+	if err != nil {
+		return err
+	}
+	if _, err := wire.Parameters(c); err != nil {
+		return err
+	}
+	answer := client.OwnAPIKey{IssuerID: caller.Issuer, Domain: strings.ToLower(caller.Domain)}
+	for _, scope := range caller.Scopes {
+		answer.Scopes = append(answer.Scopes, string(scope))
+	}
+	c.Writer.Header()["Cache-Control"] = wire.NoStore
+	return wire.WriteValue(c, http.StatusOK, answer)
+}
 
 // listAPIKeys is GET /issuers/{issuerId}/api-keys.
 func (a *API) listAPIKeys(c *gin.Context, id string) (any, error) {

@@ -17,6 +17,7 @@ func (a *API) Routes() []wire.Route {
 	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Read}, []wire.Route{
 		{Pattern: "GET /issuers/:issuerId", Pays: budget.Protected, Handle: a.Wire.PageOr(a.Page, a.getIssuer),
 			Compress: wire.Always, Follower: wire.Public, Cache: wire.Briefly},
+		{Pattern: "GET /api-key", Pays: budget.Protected, Handle: a.showOwnAPIKey},
 		{Pattern: "GET /issuers/:issuerId/api-keys", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, show, a.listAPIKeys)},
 		{Pattern: "GET /issuers/:issuerId/usage", Pays: budget.RowOnly,
