@@ -204,7 +204,7 @@ func (a *Answer) Err() error {
 	if a.from != nil {
 		a.from.doubtNode(refusal)
 	}
-	return refused(refusal, a.read)
+	return a.from.refused(refusal, a.read)
 }
 
 // noNode returns the error for an answer that is not the node's, which is no verdict. c may be nil.
@@ -227,7 +227,7 @@ func (c *Client) Explain(err error) error {
 	}
 	if refusal, ok := errors.AsType[*client.Error](err); ok {
 		c.doubtNode(refusal)
-		return cmp.Or(c.ConfirmNode(refusal), refused(refusal, true))
+		return cmp.Or(c.ConfirmNode(refusal), c.refused(refusal, true))
 	}
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
@@ -250,8 +250,8 @@ func atLeast(wait time.Duration) string {
 }
 
 // refused returns the error that ends a command when a node refuses a request (exit code 1, or 2
-// for a wrong parameter of what is read) or cannot carry it out now (exit code 3).
-func refused(e *client.Error, read bool) error {
+// for a wrong parameter of what is read) or cannot carry it out now (exit code 3). c may be nil.
+func (c *Client) refused(e *client.Error, read bool) error {
 	hint := InCommands(e.Hint)
 	code := ExitRejected
 	switch {
@@ -264,10 +264,12 @@ func refused(e *client.Error, read bool) error {
 		code = ExitMisuse
 	}
 	// Each text stays on its line.
-	return &Exit{code, &Fault{
+	fault := &Fault{
 		Message: Printable(e.Message), Hint: Printable(hint), Reason: Printable(e.Reason), ErasedAt: e.ErasedAt,
 		Code: protocol.Code(Printable(string(e.Code))), Refusal: e,
-	}}
+	}
+	c.judgeKey(fault)
+	return &Exit{code, fault}
 }
 
 // WrongAnswer returns the error for a node's answer that breaks its API.

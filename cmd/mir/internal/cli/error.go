@@ -25,6 +25,8 @@ type Fault struct {
 	ErasedAt time.Time     `json:"erasedAt,omitzero"` // of an erasure
 
 	Refusal *client.Error `json:"-"` // the node's answer; nil if the error is not a node's
+
+	needsOtherKey bool // the commands in the hint would refuse the API key that the user has named
 }
 
 // Error returns the message and, on its own line, the hint.

@@ -187,8 +187,8 @@ func suggestedFormat(cmd *cobra.Command, format string) string {
 // commands in backticks count there. An erasure's reason is somebody else's text.
 func suggestedInError(cmd *cobra.Command, fault *Fault, text string) string {
 	given := givenFlags(cmd, nil)
-	if fault.Refusal != nil && strings.Contains(fault.Hint, commandOfRoute["POST /issuers/*/api-keys"]) {
-		given = without(given, FlagAPIKeyFile) // the node has just refused that key
+	if fault.needsOtherKey {
+		given = without(given, FlagAPIKeyFile)
 	}
 	text = strings.Replace(text, fault.Hint, withFlags(cmd, fault.Hint, given), 1)
 	if fault.Reason != "" {
