@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
 	"mirnode/protocol"
@@ -39,11 +40,18 @@ func Write(path string, key ed25519.PrivateKey) error {
 	return err
 }
 
-// MakeFolder creates the folder of the default key file. Any other missing folder is an error,
-// since its name is probably a typing mistake.
+// MakeFolder creates the folder of the default key file, and keeps it out of Git. Any other missing folder
+// is an error, since its name is probably a typing mistake.
 func MakeFolder(dir string) error {
 	if dir == filepath.Dir(DefaultFile) {
-		return os.MkdirAll(dir, 0o700)
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			return err
+		}
+		err := atomicfile.CreateSecret(filepath.Join(dir, ".gitignore"), []byte("*\n"))
+		if errors.Is(err, fs.ErrExist) {
+			return nil
+		}
+		return err
 	}
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return cli.WithHint(fmt.Sprintf("there is no folder %s", dir), "Create it with: mkdir -p "+
