@@ -67,6 +67,7 @@ var tour = []step{
 	{line: "issuer events import-secret secret.txt", once: true},
 	{line: "issuer events start --private", dns: true},
 	{line: "issuer events show"},
+	{line: "issuer events setup $DOMAIN", once: true},
 	{line: "events send events.csv --json --api-key-file all.key", keep: `EVENT=claim_\w{64}`},
 	{line: "events list --api-key-file all.key"},
 	{line: "events show $EVENT --api-key-file all.key"},

@@ -59,7 +59,7 @@ func checkSuggestions(t *testing.T, got outcome) {
 func meansTheSame(source, target *cobra.Command, flag string) bool {
 	others := []string{
 		"migrate node", "migrate api-key-file", "move node", "lookup issuer", "watch issuer", "node ca-file", "restore identity",
-		"add operator", "remove operator",
+		"add operator", "remove operator", "setup api-key-file",
 	}
 	if target.Flag(flag) == nil || slices.Contains(others, source.Name()+" "+flag) || slices.Contains(others, target.Name()+" "+flag) {
 		return false

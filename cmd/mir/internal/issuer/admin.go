@@ -67,9 +67,10 @@ func newAdminNewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "new NAME",
 		Short: "Create an issuer, and its first API key",
-		Long: "Creates an issuer on the node, and an API key with all permissions for it. The key is shown only\n" +
-			"once, and is not stored. Give the ID and the key to the organisation over a secure channel. The\n" +
-			"organisation then uses `mir issuer new` to create its own signing key, which you never see.",
+		Long: "Creates an issuer on the node, and an API key with the scopes lookup, write and manage. The key is\n" +
+			"shown only once, and is not stored. Give the ID and the key to the organisation over a secure channel.\n" +
+			"The organisation then uses `mir issuer new` to create its own signing key, which you never see. A shop\n" +
+			"that sends events uses `mir issuer events setup` instead.",
 		Example: "  mir admin issuer new \"Example News\"\n  mir admin issuer new \"Example News\" --api-key-file " +
 			".mir/api-key",
 		Args: cobra.ArbitraryArgs,
@@ -112,6 +113,8 @@ func newAdminNewCommand() *cobra.Command {
 			cli.Note(cmd,
 				"The API key is not shown again. The organisation continues with: mir issuer new --issuer %s --%s "+
 					"FILE --%s URL", id, cli.FlagAPIKeyFile, cli.FlagNode)
+			cli.Note(cmd, "A shop continues with: mir issuer events setup DOMAIN --%s FILE --%s URL",
+				cli.FlagAPIKeyFile, cli.FlagNode)
 			return err
 		},
 	}

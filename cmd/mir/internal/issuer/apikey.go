@@ -130,12 +130,16 @@ func apiKeyPath(issuer, id string) (string, error) {
 	return issuer + "/api-keys/" + url.PathEscape(id), nil
 }
 
+func allScopes() []string {
+	return []string{"lookup", "write", "manage", "claims", "events", "history", "audit"}
+}
+
 // newAPIKeyNewCommand completes a command that creates an API key.
 func newAPIKeyNewCommand(cmd *cobra.Command, connect connection, addFlags func(*cobra.Command)) *cobra.Command {
 	var draft client.NewAPIKey
 	var expires, out string
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		known := []string{"lookup", "write", "manage", "claims", "events", "history", "audit"}
+		known := allScopes()
 		for _, scope := range draft.Scopes {
 			if !slices.Contains(known, scope) {
 				return cli.WithHint(fmt.Sprintf("--scope %q is not a scope", scope),

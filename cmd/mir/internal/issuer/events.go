@@ -20,7 +20,7 @@ const maxSubjectSecret = 2 << 10
 // newEventsCommand returns `mir issuer events`.
 func newEventsCommand() *cobra.Command {
 	return cli.Group("events", "Let the issuer's home sign events for the issuer's domain",
-		newEventsStartCommand(),
+		newEventsSetupCommand(), newEventsStartCommand(),
 		newEventKeysCommand("show", http.MethodGet, "", "Show the keys that sign events, and what to do next",
 			"The home checks which of the keys the domain publishes."),
 		newEventKeysCommand("rotate", http.MethodPost, "/rotate",
@@ -108,7 +108,7 @@ func newEventKeysCommand(name, method, path, short, long string) *cobra.Command 
 				}
 			}
 			return cli.Show(home, method, issuer+"/events/key"+path, body, func(answer *client.EventKeys) error {
-				return printEventKeys(cmd, answer)
+				return printEventKeys(cmd, home, answer)
 			})
 		},
 	}
@@ -117,7 +117,7 @@ func newEventKeysCommand(name, method, path, short, long string) *cobra.Command 
 }
 
 // printEventKeys prints the records to publish as lines of a zone file, and the rest as notes.
-func printEventKeys(cmd *cobra.Command, answer *client.EventKeys) error {
+func printEventKeys(cmd *cobra.Command, home *cli.Client, answer *client.EventKeys) error {
 	for _, key := range answer.Keys {
 		state := key.State
 		if !key.PublishedSince.IsZero() {
@@ -129,45 +129,22 @@ func printEventKeys(cmd *cobra.Command, answer *client.EventKeys) error {
 		}
 	}
 	noteVisibility(cmd, answer)
-	cli.Note(cmd, "Next: %s", cli.Suggested(cmd, cli.InCommands(answer.Next)))
+	cli.Note(cmd, "Next: %s", cli.Suggested(cmd, withSendingKey(home, cli.InCommands(answer.Next))))
 	return nil
 }
 
-func newEventsStopCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "stop",
-		Short: "Delete the signing keys that the issuer's home holds",
-		Long: "The home stops signing events. Keep the TXT record of its key, because others need it to verify\n" +
-			"your users' history. Remove the record only if somebody else may have the key. Once the subject\n" +
-			"secret has been used, the home keeps it, so your users keep their subjects if you start again.\n\n" +
-			"If you have sent public events, run `mir issuer events export-key` first. Without that key, you can no\n" +
-			"longer erase them.",
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			home, issuer, _, err := atHome(cmd, nil)
-			if err != nil {
-				return err
-			}
-			// the home forgets them; without an answer there is no record to name
-			before, _, unknown := cli.Get[client.EventKeys](home, issuer+"/events/key")
-			return cli.Show(home, http.MethodDelete, issuer+"/events/key", nil, func(*client.WithdrawnEvents) error {
-				if err := cli.Print(cmd, "stopped\n"); err != nil || unknown != nil {
-					return err
-				}
-				for _, key := range before.Keys {
-					if key.PublishedSince.IsZero() {
-						continue
-					}
-					cli.Note(cmd, "Keep this record: without it nobody can verify your users' history any more. Remove it "+
-						"only if somebody else may have the key.")
-					cli.Note(cmd, "%s", cli.Printable(key.Record))
-				}
-				return nil
-			})
-		},
+// withSendingKey rewords the advice to send events if the API key in use cannot send them, as the first
+// key from the operator cannot.
+func withSendingKey(home *cli.Client, next string) string {
+	const send = "mir events send FILE"
+	if !strings.Contains(next, send) {
+		return next
 	}
-	AddIssuerFlags(cmd)
-	return cmd
+	if sends, known := home.HasScope("events"); sends || !known {
+		return next
+	}
+	return "create an API key that can send events with `mir issuer api-key new --label server --scope events --out " +
+		"server.key`, and then " + strings.Replace(next, send, "`mir events send --api-key-file server.key FILE`", 1)
 }
 
 func newExportKeyCommand() *cobra.Command {

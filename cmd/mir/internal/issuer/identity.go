@@ -40,7 +40,7 @@ const (
 type Identity struct {
 	Node       string `json:"node"` // URL of the issuer's home
 	IssuerID   string `json:"issuerId"`
-	KeyFile    string `json:"keyFile"`
+	KeyFile    string `json:"keyFile"` // "" if the issuer has no signing key here
 	APIKeyFile string `json:"apiKeyFile"`
 
 	path string // of the file
@@ -260,8 +260,13 @@ func (id *Identity) Reader(cmd *cobra.Command) (*cli.Client, error) {
 }
 
 // Home returns the issuer that is set up here or named by flags, and a client of its home.
-// keyNeeded makes it an error if there is no API key.
+// keyNeeded makes it an error if there is no API key. That key can then name the issuer too.
 func Home(cmd *cobra.Command, keyNeeded bool) (*Identity, *cli.Client, error) {
+	if keyNeeded {
+		if id, home, err := homeByKey(cmd); id != nil || err != nil {
+			return id, home, err
+		}
+	}
 	id, err := ReadIdentity(cmd)
 	if err != nil {
 		return nil, nil, err
@@ -272,6 +277,26 @@ func Home(cmd *cobra.Command, keyNeeded bool) (*Identity, *cli.Client, error) {
 	}
 	home, err := connect(cmd)
 	return id, home, err
+}
+
+// homeByKey asks the node for the issuer of the API key, if the user has given a key and nothing else
+// names an issuer. The identity is nil otherwise, or if the node is too old to tell.
+func homeByKey(cmd *cobra.Command) (*Identity, *cli.Client, error) {
+	id, err := identityIfAny(cmd)
+	gaveKey := cmd.Flags().Changed(cli.FlagAPIKeyFile) || cli.Getenv(cmd, cli.EnvAPIKey) != ""
+	if err != nil || id.IssuerID != "" || id.ignored || !gaveKey {
+		return nil, nil, err
+	}
+	home, err := id.writer(cmd)
+	if err != nil {
+		return nil, nil, err
+	}
+	key, err := home.OwnKey()
+	if key == nil {
+		return nil, nil, err
+	}
+	id.IssuerID = key.IssuerID
+	return id, home, nil
 }
 
 // HomeOfKey returns a client of the home of the issuer whose API key is set up or named.

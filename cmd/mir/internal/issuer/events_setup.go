@@ -1,0 +1,324 @@
+package issuer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
+)
+
+func newEventsSetupCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "setup DOMAIN [--api-key-file FILE]",
+		Short: "Set up a shop in this folder, and print the two TXT records that it needs",
+		Long: "Name the file with the API key that your node's operator gave you. The command prints the record that\n" +
+			"proves your domain, and the record of the key with which the node signs your events. It also writes\n" +
+			defaultIdentity + " and a new API key with all scopes, so that other commands need no flags in this folder.\n\n" +
+			"Add both records to your DNS, and run the command again to check them. You can repeat it at any time.\n" +
+			"It never changes who can see your events, which are private unless you have chosen otherwise.\n\n" +
+			"The exit code is 1 if a check finds that a record is missing.",
+		Example: "  mir issuer events setup shop.example --api-key-file owner.key --node https://mir.example.com\n" +
+			"  mir issuer events setup shop.example",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			domain, err := cli.DomainArgument(args[0])
+			if err != nil {
+				return err
+			}
+			return (&shopSetup{cmd: cmd, domain: domain}).run()
+		},
+	}
+	AddHomeFlags(cmd)
+	cli.MarkOtherMeaning(cmd, cli.FlagAPIKeyFile) // later commands use the identity's own key
+	return cmd
+}
+
+// shopSetup is one run of `mir issuer events setup`.
+type shopSetup struct {
+	cmd    *cobra.Command
+	domain string
+
+	id       *Identity
+	home     *cli.Client
+	verified bool // the issuer has verified the domain
+	task     *client.DomainTask
+	keys     *client.EventKeys
+	check    *client.DomainCheck // nil unless the node has looked for the domain's record
+}
+
+// run takes the steps in an order that makes it harmless to stop after any of them. The node answers a
+// repeated request for a record with the same record, and the identity is written last.
+func (s *shopSetup) run() error {
+	if err := s.connect(); err != nil {
+		return err
+	}
+	if err := s.identify(); err != nil {
+		return err
+	}
+	isRepeat, err := s.useOwnKey()
+	if err != nil {
+		return err
+	}
+	if err := s.fetchRecords(); err != nil {
+		return err
+	}
+	// The first run asks no DNS, because the node's resolver would remember that the records are missing.
+	if isRepeat {
+		err = s.checkDomain()
+	} else {
+		err = s.saveIdentity()
+	}
+	if err != nil {
+		return err
+	}
+	return s.report(isRepeat)
+}
+
+func (s *shopSetup) issuerPath() string { return "/issuers/" + s.id.IssuerID }
+
+// connect reads the folder's identity or drafts a new one, and makes a client of its home.
+func (s *shopSetup) connect() (err error) {
+	path := cli.Setting(s.cmd, FlagIdentity, cli.EnvIdentity)
+	if cli.Exists(path) {
+		if s.id, err = ReadIdentity(s.cmd); err != nil {
+			return err
+		}
+	} else {
+		node := cmp.Or(cli.Setting(s.cmd, cli.FlagNode, cli.EnvNode), cli.DefaultNode)
+		s.id = &Identity{path: path, Node: node, trusted: true}
+	}
+	if s.id.home != "" {
+		named, err := s.id.connect(s.cmd)
+		if err != nil {
+			return err
+		}
+		if !sameNode(s.id.home, named.Base) {
+			return cli.WithHint(fmt.Sprintf("%s already names an issuer at %s", path, s.id.home), otherShopHint)
+		}
+	}
+	s.home, err = s.id.writer(s.cmd)
+	return err
+}
+
+const otherShopHint = "To set up another shop, use another folder, or name another file with --" + FlagIdentity + "."
+
+// identify asks whose API key this is. It refuses to replace the folder's issuer, or the issuer's domain.
+func (s *shopSetup) identify() error {
+	key, err := s.home.OwnKey()
+	switch {
+	case err != nil:
+		return err
+	case key == nil:
+		return cli.Rejected(cli.WithHint("the node's version is too old for this command",
+			"Ask its operator to upgrade it. Or run `mir issuer verify-domain DOMAIN` and then `mir issuer events "+
+				"start`, each with --"+FlagIssuer+" and --"+cli.FlagAPIKeyFile+"."))
+	case s.id.IssuerID != "" && s.id.IssuerID != key.IssuerID:
+		return cli.WithHint(fmt.Sprintf("%s already names %s, but the API key in %s belongs to %s", s.id.path,
+			s.id.IssuerID, cmp.Or(s.home.APIKeyFile, cli.EnvAPIKey), key.IssuerID), otherShopHint)
+	case key.Domain != "" && key.Domain != s.domain:
+		return s.otherDomain(key.Domain)
+	}
+	s.id.IssuerID = key.IssuerID
+	s.verified = key.Domain == s.domain
+	return nil
+}
+
+func (s *shopSetup) otherDomain(verified string) error {
+	change := "mir issuer verify-domain " + s.domain
+	if s.id.home == "" && s.home.APIKeyFile != "" { // there is no identity that has a key
+		change += " --" + cli.FlagAPIKeyFile + " " + cli.ShellQuote(s.home.APIKeyFile)
+	}
+	return cli.Rejected(cli.WithHint(
+		fmt.Sprintf("the issuer has already verified %s, and an issuer has only one domain", cli.Printable(verified)),
+		"Check how you have spelt the domain. A second shop needs an issuer of its own. If this shop is moving, "+
+			"change its domain first, after which the node refuses events for the old one: "+change))
+}
+
+// useOwnKey continues with the identity's API key if an earlier run has saved one, and reports whether
+// that is so. A key that is lost, revoked or lacks a scope does not count, so the run will replace it.
+func (s *shopSetup) useOwnKey() (bool, error) {
+	file, err := s.id.file(s.id.APIKeyFile)
+	if err != nil || file == "" {
+		return false, err
+	}
+	own := *s.home
+	if own.APIKeyFile != file {
+		if own.APIKey, err = readAPIKey(s.cmd, file); err != nil {
+			return false, nil //nolint:nilerr // the key is lost
+		}
+		own.APIKeyFile = file
+	}
+	key, err := own.OwnKey()
+	if refusedWith(err, http.StatusUnauthorized) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	lacks := func(scope string) bool { return !slices.Contains(key.Scopes, scope) }
+	if key == nil || key.IssuerID != s.id.IssuerID || slices.ContainsFunc(allScopes(), lacks) {
+		return false, nil
+	}
+	s.home = &own
+	return true, nil
+}
+
+// fetchRecords begins the verification and creates the key for events, unless both exist. It sends no
+// visibility, so the shop's choice stays as it is.
+func (s *shopSetup) fetchRecords() (err error) {
+	body := map[string]string{"domain": s.domain}
+	if s.task, _, err = cli.Send[client.DomainTask](s.home, http.MethodPost, s.issuerPath()+"/domain", body); err != nil {
+		return err
+	}
+	s.keys, _, err = cli.Send[client.EventKeys](s.home, http.MethodPost, s.issuerPath()+"/events/key", body)
+	return err
+}
+
+// saveIdentity creates an API key with all scopes, and writes the identity that names it. The user's own
+// key file stays as it is.
+func (s *shopSetup) saveIdentity() error {
+	if err := keyfile.MakeFolder(s.id.Folder()); err != nil {
+		return err
+	}
+	keysPath := s.issuerPath() + "/api-keys"
+	draft := client.NewAPIKey{Label: "events setup", Scopes: allScopes()}
+	made, _, err := cli.Send[client.FreshAPIKey](s.home, http.MethodPost, keysPath, draft)
+	if cli.AnswerLost(err) {
+		cli.FaultOf(err).Hint = "Run this command again. If the node has created an API key, nobody has received it, " +
+			"and you can revoke it afterwards. It is the one that was never used in `mir issuer api-key list`."
+	}
+	if err != nil {
+		return err
+	}
+	name := strings.TrimSuffix(filepath.Base(s.id.path), ".json") + "-api-key"
+	file, err := s.id.keepSecret(name, "", []byte(made.Secret+"\n"))
+	if err == nil {
+		s.id.APIKeyFile, err = s.id.relativePath(file)
+	}
+	if err == nil {
+		err = s.id.write(s.cmd)
+	}
+	if err != nil {
+		// Repeated failures must not fill the issuer's list of keys. An unused key is harmless otherwise.
+		_, _ = s.home.Ask(http.MethodDelete, keysPath+"/"+made.Key.ID, "", nil)
+		return err
+	}
+	cli.Note(s.cmd, "%s now names your issuer, and %s has its new API key with all scopes. Keep that key secret.",
+		s.id.path, file)
+	warnOfAnchoredKey(s.cmd, s.home, s.issuerPath())
+	return nil
+}
+
+// checkDomain has the node look for the domain's record, and then for the key. The node rechecks a verified
+// domain by itself, and a check from here could complete the verification of another one instead.
+func (s *shopSetup) checkDomain() (err error) {
+	if s.verified {
+		return nil
+	}
+	s.check, _, err = cli.Send[client.DomainCheck](s.home, http.MethodPost, s.issuerPath()+"/domain/check", nil)
+	switch {
+	case err != nil || !s.check.Verified:
+		return err
+	case s.check.Domain != s.domain:
+		return s.otherDomain(s.check.Domain)
+	}
+	s.verified = true
+	s.keys, _, err = cli.Get[client.EventKeys](s.home, s.issuerPath()+"/events/key")
+	return err
+}
+
+func (s *shopSetup) isReady() bool {
+	return s.verified && slices.ContainsFunc(s.keys.Keys, func(k client.EventKey) bool { return k.State == "published" })
+}
+
+// report prints the records as lines of a zone file, and says what is left to do.
+func (s *shopSetup) report(isRepeat bool) error {
+	if err := s.printRecords(); err != nil {
+		return err
+	}
+	if cli.Getenv(s.cmd, cli.EnvAPIKey) != "" {
+		cli.Note(s.cmd, "warning: %s is set, and takes precedence over the identity's API key at the node that it is for",
+			cli.EnvAPIKey)
+	}
+	again := "mir issuer events setup " + s.domain
+	switch {
+	case s.isReady():
+		cli.Note(s.cmd, "%s is ready: it is verified, and it publishes the key for events.", s.domain)
+		noteVisibility(s.cmd, s.keys)
+		cli.Note(s.cmd, "Next: %s", cli.Suggested(s.cmd, cli.InCommands(s.keys.Next)))
+		return nil
+	case !isRepeat:
+		cli.Note(s.cmd, "Add these TXT records to the DNS of %s, and leave them there. In a web form, enter:", s.domain)
+		s.noteMissing()
+		noteVisibility(s.cmd, s.keys)
+		cli.Note(s.cmd, "Then check them: %s", cli.Suggested(s.cmd, again))
+		return nil
+	}
+	cli.Note(s.cmd, "The node needs to see these TXT records:")
+	s.noteMissing()
+	return cli.Rejected(cli.WithHint(s.domain+" is not ready: "+s.whatIsMissing(),
+		"A new record can take a few minutes to appear. To check again, run: "+again))
+}
+
+func (s *shopSetup) printRecords() error {
+	records := []string{s.task.Record}
+	for _, key := range s.keys.Keys {
+		records = append(records, key.Record)
+	}
+	if cli.WantsJSON(s.cmd) {
+		return cli.PrintJSON(s.cmd, struct {
+			Identity   string   `json:"identity"`
+			IssuerID   string   `json:"issuerId"`
+			Domain     string   `json:"domain"`
+			Records    []string `json:"records"`
+			Verified   bool     `json:"verified"`
+			Ready      bool     `json:"ready"`
+			Visibility string   `json:"visibility"`
+		}{s.id.path, s.id.IssuerID, s.domain, records, s.verified, s.isReady(), s.keys.Visibility})
+	}
+	var err error
+	for _, record := range records {
+		err = errors.Join(err, cli.Print(s.cmd, "%s\n", cli.Printable(record)))
+	}
+	return err
+}
+
+// noteMissing shows the records that the node has not seen, as a DNS provider's form asks for them.
+func (s *shopSetup) noteMissing() {
+	show := func(name, value string) {
+		cli.Note(s.cmd, "  name   %s", name)
+		cli.Note(s.cmd, "  value  %s", value)
+	}
+	if !s.verified {
+		show(s.task.Name, s.task.Value)
+	}
+	for _, key := range s.keys.Keys {
+		show(key.Name, key.Value)
+	}
+}
+
+// whatIsMissing explains why a check has not found the shop ready.
+func (s *shopSetup) whatIsMissing() string {
+	isUnknown := func(k client.EventKey) bool { return k.State == "unknown" }
+	switch {
+	case s.verified && slices.ContainsFunc(s.keys.Keys, isUnknown):
+		return "its keys cannot be looked up now, and `mir domain check " + s.domain + "` shows why"
+	case s.verified:
+		return "it is verified, but it does not publish the key for events"
+	case s.check.Domain != s.domain: // the node describes only the latest of several verifications
+		return "the node has not found the record " + cli.Printable(s.task.Name)
+	}
+	why := s.check.Detail
+	if s.check.Hint != "" {
+		why += "; " + cli.InCommands(s.check.Hint)
+	}
+	return cli.Printable(why) + ". The node looks for the key once the domain is verified"
+}
