@@ -24,12 +24,11 @@ func TestPartnersPage(t *testing.T) {
 	}
 	dir := t.TempDir()
 	writePrograms(t, string(page), dir, map[string]string{"php": "send.php", "js": "send.mjs"})
-	withFraction := "```sh\nsed 's/05:00Z/05:00.5Z/' events.csv | mir events send\n```\n"
-	runClusterPage(t, dir, strings.Replace(string(page), "### In the portal", withFraction, 1),
-		"API key  in owner.key", "shop.test: verified", "Next: publish the TXT record _mir-key.shop.test", "published since", "API key  in server.key",
+	runClusterPage(t, dir, string(page),
+		"API key  in owner.key", "name   _mir-verify.shop.test", "name   _mir-key.shop.test", "shop.test is ready", "API key  in server.key",
 		`"duplicate":false`, `"private":true`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", `200 {"claimId`, "3 events: 2 new, 1 already known", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
-		"it now counts twice", "ACCEPT", "secret.txt", "mir.transaction.completed", "API key  in server2.key",
-		"Next: the new key is now signing. The record with", "key.pem", "stopped", "Keep this record",
+		"ACCEPT", "secret.txt", "mir.transaction.completed", "API key  in server2.key",
+		"Next: the new key is now signing. The record with", "key.pem", "mir erasure request --domain shop.test", "stopped", "Keep this record",
 	)
 }
 
@@ -48,7 +47,7 @@ func TestAuditPages(t *testing.T) {
 	}
 	pages += "```sh\nmir audit export --out shop.pem || grep PRIVATE shop.pem\nmir audit export --key-id key_0\n```"
 	pages += "```sh\nmir watch --alerts --type link.ended --cursor 0 --count 1\n" +
-		"! mir webhook add not-a-url --alerts --type link.accepted --api-key-file owner.key\n```"
+		"! mir webhook add not-a-url --alerts --type link.accepted\n```"
 	runClusterPage(t, t.TempDir(), pages, "1 event over 0 days", `"events":1`, "enters this code", "not linked", "enters this code",
 		"POST /resolve", "is entry", "ACCEPT", "feed.test", "key.published", "claim.logged", `"type":"claim.logged"`, "known, has signed",
 		"will not be overwritten", "BEGIN PRIVATE KEY", "No row matches",

@@ -59,8 +59,7 @@ func TestTheRunbookForAWrongList(t *testing.T) {
 			shop.write("orders.csv", export, "earlier.csv", byProgram)
 			shop.run(0, "mir issuer events start --"+visibility+` | mir cluster publish $DOMAIN --dir "$CLUSTER" --record "$(cat)"
 				until mir issuer events show 2>&1 | grep 'published since' > /dev/null; do sleep 0.2; done
-				mir issuer api-key new --label runbook --scope events,manage --out runbook.key
-				mir issuer api-key use runbook.key`)
+				mir issuer events setup $DOMAIN`)
 			const sendEarlier, send = "mir events send earlier.csv --type transaction.completed", "mir events send orders.csv " + options
 			shop.run(0, sendEarlier, "27 new")
 			shop.env = append(shop.env, "FROM="+time.Now().UTC().Add(time.Millisecond).Format("2006-01-02T15:04:05.000"))
