@@ -264,8 +264,8 @@ func (s *shopSetup) report(isRepeat bool) error {
 	}
 	cli.Note(s.cmd, "The node needs to see these TXT records:")
 	s.noteMissing()
-	return cli.Rejected(cli.WithHint(s.domain+" is not ready: "+s.whatIsMissing(),
-		"A new record can take a few minutes to appear. To check again, run: "+again))
+	missing, advice := s.whatIsMissing()
+	return cli.Rejected(cli.WithHint(s.domain+" is not ready: "+missing, advice+". To check again, run: "+again))
 }
 
 func (s *shopSetup) printRecords() error {
@@ -306,19 +306,16 @@ func (s *shopSetup) noteMissing() {
 }
 
 // whatIsMissing explains why a check has not found the shop ready.
-func (s *shopSetup) whatIsMissing() string {
+func (s *shopSetup) whatIsMissing() (missing, advice string) {
+	const wait = "a new record can take a few minutes to appear"
 	isUnknown := func(k client.EventKey) bool { return k.State == "unknown" }
 	switch {
 	case s.verified && slices.ContainsFunc(s.keys.Keys, isUnknown):
-		return "its keys cannot be looked up now, and `mir domain check " + s.domain + "` shows why"
+		return "its keys cannot be looked up now", "`mir domain check " + s.domain + "` shows why"
 	case s.verified:
-		return "it is verified, but it does not publish the key for events"
+		return "it is verified, but it does not publish the key for events", wait
 	case s.check.Domain != s.domain: // the node describes only the latest of several verifications
-		return "the node has not found the record " + cli.Printable(s.task.Name)
+		return "the node has not found the record " + cli.Printable(s.task.Name), wait
 	}
-	why := s.check.Detail
-	if s.check.Hint != "" {
-		why += "; " + cli.InCommands(s.check.Hint)
-	}
-	return cli.Printable(why) + ". The node looks for the key once the domain is verified"
+	return cli.Printable(s.check.Detail), cli.Printable(cmp.Or(cli.InCommands(s.check.Hint), wait))
 }
