@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"crypto/ed25519"
+	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
 	"net/http/httptest"
@@ -9,6 +10,8 @@ import (
 	"testing"
 
 	"mirnode/api"
+	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // newAPIKey has the issuer make an API key with these scopes.
@@ -109,7 +112,7 @@ var guarded = []guardedRoute{
 		return "/events/" + p.newPrivateEvent(t, "4712"), ""
 	}},
 	{"GET /issuers/:issuerId/events/runs", own("/events/runs", "")},
-	{"POST /issuers/:issuerId/events/runs/:runId/undo", own("/events/runs/run_"+strings.Repeat("0", 32)+"/undo", "")},
+	{"POST /issuers/:issuerId/events/runs/:runId/undo", undoOfARun},
 	{"POST /issuers/:issuerId/events/erase", own("/events/erase", `{"userExternalId":"4711"}`)},
 	{"DELETE /issuers/:issuerId/events/key", own("/events/key", "")},
 }
@@ -221,4 +224,22 @@ func TestPastedAPIKey(t *testing.T) {
 	if strings.Contains(f.log.String(), secret) {
 		t.Errorf("the log has the API key: %s", f.log)
 	}
+}
+
+// undoOfARun stores a run of one private event, whatever the issuer has chosen, and names it.
+func undoOfARun(p *publisher, t *testing.T) (target, body string) {
+	t.Helper()
+	_, key, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	draft := protocol.Draft{
+		Type: "mir.account.created", Domain: "runs.example", Subject: protocol.Subject("runs.example", rand.Text()),
+		Timestamp: at,
+	}
+	claim, err := draft.Sign(key)
+	must(t, err)
+	_, err = p.f.store.AppendPrivate(t.Context(), p.id, rand.Text(), []store.ClaimToAppend{{Claim: claim}})
+	must(t, err)
+	runs, err := p.f.store.PrivateRuns(t.Context(), p.id, 1)
+	must(t, err)
+	return fmt.Sprintf("/issuers/%s/events/runs/run_%x/undo", p.id, runs[0].ID), ""
 }

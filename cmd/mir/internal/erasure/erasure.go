@@ -52,7 +52,7 @@ func newRequestCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			noteLogged(cmd, id)
+			noteLogged(cmd, node, id)
 			return report(cmd, node, id, patience)
 		},
 	}
@@ -141,6 +141,7 @@ func newDraft(
 	return draft, nil
 }
 
-func noteLogged(cmd *cobra.Command, id string) {
-	cli.Note(cmd, "The request is logged. To check on it later, run: mir erasure status %s", cli.Printable(id))
+func noteLogged(cmd *cobra.Command, node *cli.Client, id string) {
+	cli.Note(cmd, "The request is logged. To check on it later, run: %s",
+		node.Suggested("mir erasure status "+cli.Printable(id)))
 }

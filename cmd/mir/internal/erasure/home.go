@@ -49,7 +49,7 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder, patience time.
 			return err
 		}
 	}
-	return verdictOfAll(domains)
+	return verdictOfAll(domains, home)
 }
 
 // summarise says what has happened to the private events.
@@ -89,7 +89,7 @@ func follow(cmd *cobra.Command, home *cli.Client, status *client.ErasureStatus, 
 	if status.Unlogged {
 		return nil
 	}
-	noteLogged(cmd, status.ID)
+	noteLogged(cmd, home, status.ID)
 	latest, _, err := await(cmd, home, status.ID, patience)
 	if err != nil {
 		return err
@@ -112,14 +112,14 @@ func joined(domains []client.ErasureStatus) client.ErasureStatus {
 }
 
 // verdictOfAll fails if any domain's claims are left, and says how to erase them.
-func verdictOfAll(domains []client.ErasureStatus) error {
+func verdictOfAll(domains []client.ErasureStatus, home *cli.Client) error {
 	kept, commands := 0, []string{"Erase them with the key that signed them, which `mir issuer events stop` saves. " +
 		"The domain must still publish it. Otherwise ask the nodes' operators."}
 	for _, d := range domains {
 		if d.Kept > 0 && d.Subject != "" {
 			kept += d.Kept
-			commands = append(commands, fmt.Sprintf("mir erasure request --key FILE --domain %s --subject %s",
-				cli.Printable(d.Domain), cli.Printable(d.Subject)))
+			commands = append(commands, fmt.Sprintf("mir erasure request --key FILE --domain %s --subject %s --node %s",
+				cli.Printable(d.Domain), cli.Printable(d.Subject), home.Base))
 		} else if err := verdict(d.ErasureProgress); err != nil {
 			return err
 		}

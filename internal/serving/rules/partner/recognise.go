@@ -22,6 +22,7 @@ import (
 
 // Claims knows what is held about events: a *store.Store.
 type Claims interface {
+	Visit(ctx context.Context, q store.Query, visit func(*store.Record)) (cursor string, err error)
 	FindPrivate(ctx context.Context, events []store.Event) ([]store.PrivateResult, error)
 	ReadPasts(ctx context.Context, pasts []*store.Past) error
 	ErasedEvents(ctx context.Context, events []store.Event) ([]*store.ErasedError, error)

@@ -30,8 +30,8 @@ type document struct {
 type stored struct {
 	Keys   []storedKey `json:"keys,omitempty"`   // oldest first; two while one is being replaced
 	Secret []byte      `json:"secret,omitempty"` // sealed
-	// Retired has the sealed seeds of keys that were replaced, oldest first. They sign only the links
-	// by which a later key may erase their claims.
+	// Retired has the sealed seeds of keys that were replaced, oldest first. They sign the links by
+	// which a later key may erase their claims, and are exported only for such erasures.
 	Retired [][]byte `json:"retired,omitempty"`
 	// Visibility is the issuer's latest choice, unless the journal of revocations has a later one.
 	Visibility Visibility `json:"visibility,omitempty"`
