@@ -76,6 +76,7 @@ var tour = []step{
 	{line: "link status --user anna --api-key-file all.key"},
 	{line: "link list --api-key-file all.key"},
 	{line: "link end --user anna --api-key-file all.key", exit: 1},
+	{line: "events undo --run last --yes"},
 	{line: "issuer events export-key exported.pem"},
 	{line: "issuer events export-secret exported.txt"},
 	{line: "issuer events rotate", once: true},

@@ -31,6 +31,7 @@ var commandOfRoute = map[string]string{ //nolint:gosec // the names of routes ar
 	"GET /issuers/*/assertions":                    "mir assertion list",
 	"POST /issuers/*/domain":                       "mir issuer verify-domain DOMAIN",
 	"POST /issuers/*/domain/check":                 "mir issuer verify-domain DOMAIN --check",
+	"GET /issuers/*/events/runs":                   "mir events undo",
 	"POST /issuers/*/events/key":                   "mir issuer events start",
 	"DELETE /issuers/*/events/key":                 "mir issuer events stop",
 	"POST /issuers/*/events/key/rotate":            "mir issuer events rotate",

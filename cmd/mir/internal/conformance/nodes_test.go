@@ -53,7 +53,7 @@ func TestRegularFilesAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, size := range map[string]int{"small": 10, "large": 11} {
-		if err := os.WriteFile(path(name), make([]byte, size), 0o600); err != nil {
+		if err := os.WriteFile(path(name), []byte(strings.Repeat("x", size)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -85,6 +85,9 @@ func (e *Erasures) eraseClaims(
 func (e *Erasures) erasePerson(
 	ctx context.Context, asker netip.Addr, caller *hosted.Caller, p client.Person,
 ) (*client.ErasureStatus, error) {
+	if p.Subject == "" && len(e.Events.Service.Domains(caller.Issuer)) == 0 {
+		return nil, noKeyToSign(protocol.ErasureRequestDraft{Domain: caller.Domain, Subject: "SUBJECT"})
+	}
 	subjects, err := e.Events.subjectsOf(caller, p)
 	if err != nil {
 		return nil, err
@@ -188,15 +191,7 @@ func (e *Erasures) logRequest(
 	ctx context.Context, asker netip.Addr, issuer string, draft protocol.ErasureRequestDraft,
 ) (*client.ErasureStatus, error) {
 	if len(e.Events.Service.Keys(issuer, draft.Domain)) == 0 {
-		what := "CLAIM-ID"
-		if draft.Subject != "" {
-			what = "--subject " + draft.Subject
-		}
-		return nil, refusal.New(refusal.Forbidden,
-			"sign it with the key that signed the claims, which `mir issuer events stop` saves: "+
-				"mir erasure request --key FILE --domain "+draft.Domain+" "+what,
-			"this node has no key of %s to sign the request with, so it has erased no public claims of that domain",
-			draft.Domain)
+		return nil, noKeyToSign(draft)
 	}
 	signer, key, err := e.Events.Service.Choose(ctx, issuer, draft.Domain, e.Events.lookUpFor(asker))
 	if err != nil {
@@ -217,6 +212,19 @@ func (e *Erasures) logRequest(
 		status.Subject = draft.Subject
 	}
 	return status, err
+}
+
+// noKeyToSign tells an issuer how to sign a request itself.
+func noKeyToSign(draft protocol.ErasureRequestDraft) error {
+	what := "CLAIM-ID"
+	if draft.Subject != "" {
+		what = "--subject " + draft.Subject
+	}
+	return refusal.New(refusal.Forbidden,
+		"sign it with the key that signed the claims, which is your own or one that `mir issuer events stop` has "+
+			"saved: mir erasure request --key FILE --domain "+draft.Domain+" "+what,
+		"this node has no key of %s to sign the request with, so it has erased no public claims of that domain",
+		draft.Domain)
 }
 
 // unlogged is the answer to an order that needed no erasure request. Every answer has an ID, so this

@@ -1,0 +1,151 @@
+package api_test
+
+import (
+	"fmt"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"mirnode/api"
+	"mirnode/client"
+)
+
+const inMinute = "2026-11-22T09:30:"
+
+// forBothChoices runs a test for a shop with public events, and for one with private events.
+func forBothChoices(t *testing.T, test func(t *testing.T, shop *seller), options ...func(*setup)) {
+	for _, visibility := range []string{"public", "private"} {
+		t.Run(visibility, func(t *testing.T) {
+			t.Parallel()
+			shop := newFixture(t, append([]func(*setup){unlimited}, options...)...).partner(t, "boots.example")
+			shop.chooses(t, visibility)
+			test(t, shop)
+		})
+	}
+}
+
+// purchases sends a list with a purchase for each "user@seconds", all in one minute.
+func (s *seller) purchases(t *testing.T, rows ...string) *httptest.ResponseRecorder {
+	t.Helper()
+	events := make([]string, len(rows))
+	for i, row := range rows {
+		user, seconds, _ := strings.Cut(row, "@")
+		events[i] = event(user, "transaction.completed", inMinute+seconds+"Z")
+	}
+	return s.post(t, "/events?receipts=false", "["+strings.Join(events, ",")+"]")
+}
+
+func resultsOf(t *testing.T, w *httptest.ResponseRecorder) []client.BatchResult {
+	t.Helper()
+	return decoded[struct{ Results []client.BatchResult }](t, w).Results
+}
+
+func TestWhichTimesAreTheSame(t *testing.T) {
+	forBothChoices(t, func(t *testing.T, shop *seller) {
+		for i, c := range []struct {
+			first, second string
+			same          bool
+		}{
+			{"10.250", "10", true}, {"10.750", "11", true}, {"10", "10.250", true},
+			{"37.123457", "37.123", true}, {"37.123", "37.123456789", true}, {"37.1996", "37.200", true},
+			{"37.123456789", "37.123457", false}, {"37.123", "37.124", false}, {"10.250", "10.750", false},
+			{"10.250", "12", false}, {"10", "11", false},
+		} {
+			apart, together := fmt.Sprint("apart", i, "@"), fmt.Sprint("together", i, "@")
+			results := resultsOf(t, shop.purchases(t, together+c.first, together+c.second, apart+c.first))
+			results = append(results, resultsOf(t, shop.purchases(t, apart+c.second))...)
+			for _, pair := range [][]client.BatchResult{results[:2], results[2:]} {
+				first, second := pair[0], pair[1]
+				if first.Status != 201 || second.Duplicate != c.same || (first.ClaimID == second.ClaimID) != c.same ||
+					c.same && (second.Origin != first.Origin || second.LogIndex != first.LogIndex) {
+					t.Errorf(":%s after :%s got %+v after %+v, want the same claim: %t", c.second, c.first, second, first, c.same)
+				}
+			}
+		}
+		answered(t, "another type", shop.post(t, "/events", event("apart0", "transaction.fulfilled", inMinute+"10Z")), 201)
+	})
+}
+
+func TestAListThatHasLostItsSecondsIsRefusedWhole(t *testing.T) {
+	forBothChoices(t, func(t *testing.T, shop *seller) {
+		resultsOf(t, shop.purchases(t, "a@12", "b@31", "c@45", "d@00", "e@00", "f@20", "g@20", "h@20", "i@20", "j@20"))
+		for _, c := range []struct {
+			name   string
+			rows   []string
+			status int
+		}{
+			{"saved by a spreadsheet", []string{"a@00", "b@00", "c@00", "d@00", "new@00"}, 422},
+			{"with seconds, after a list without", []string{"d@17", "e@40"}, 422},
+			{"one such row", []string{"f@00", "a@12"}, 200},
+			{"such rows are only half of the new ones", []string{"g@00", "h@00", "k@00", "l@00"}, 200},
+			{"further orders in the same minute", []string{"i@30", "j@30"}, 200},
+		} {
+			answered(t, c.name, shop.purchases(t, c.rows...), c.status)
+		}
+		answered(t, "the new row of a refused list", shop.purchases(t, "new@00"), 200, `"status":201`)
+	})
+}
+
+func TestKnownRowsCountForAFiftieth(t *testing.T) {
+	const rows, burst = 200, 220
+	limited := with(func(o *api.Options) { o.Limits.Submit = api.Rate{PerSecond: 0.001, Burst: burst} })
+	forBothChoices(t, func(t *testing.T, shop *seller) {
+		list := func(prefix string) (all []string) {
+			for i := range rows {
+				all = append(all, fmt.Sprint(prefix, i, "@10"))
+			}
+			return all
+		}
+		left := func(w *httptest.ResponseRecorder) (tokens int) {
+			t.Helper()
+			_, err := fmt.Sscanf(w.Header().Get("RateLimit"), `"submit";r=%d`, &tokens)
+			must(t, err)
+			return tokens
+		}
+		before := left(shop.purchases(t, list("known")...))
+		if got, want := left(shop.purchases(t, list("known")...)), before-rows/50; got != want {
+			t.Errorf("%d known rows leave %d of %d submissions, want %d", rows, got, before, want)
+		}
+		answered(t, "as many new rows", shop.purchases(t, list("new")...), 429)
+	}, limited)
+}
+
+func TestWhatARunIs(t *testing.T) {
+	f := newFixture(t, unlimited)
+	shop, other := f.partner(t, "boots.example"), f.partner(t, "shoes.example")
+	shop.chooses(t, "private")
+	runs := "/issuers/" + shop.id + "/events/runs"
+	send := func(run, body string) {
+		t.Helper()
+		r := request("POST", "/events", body)
+		r.Header.Set("X-Api-Key", shop.apiKey)
+		r.Header.Set(client.RunHeader, run)
+		if w := f.do(t, r); w.Code >= 300 {
+			t.Fatalf("sending %s got %d %s, want a success", body, w.Code, w.Body)
+		}
+	}
+	order := func(user string) string { return event(user, "transaction.completed", at) }
+	send("night", "["+order("a")+","+order("b")+"]")
+	send("", "["+order("a")+","+order("c")+"]")
+	send("night", order("d"))
+	send("", order("live"))
+	send("nothing new", "["+order("a")+"]")
+	list := decoded[client.EventRuns](t, shop.send(t, "GET", runs, "")).Runs
+	if len(list) != 2 || list[0].Events != 3 || list[1].Events != 1 {
+		t.Fatalf("the runs are %+v, want one of three events, and then one of one", list)
+	}
+
+	undo := "/events/runs/" + list[0].ID + "/undo"
+	answered(t, "another shop", other.post(t, "/issuers/"+other.id+undo, ""), 404)
+	answered(t, "no ID", shop.post(t, runs+"/last/undo", ""), 404)
+	answered(t, "an erasure", shop.post(t, "/issuers/"+shop.id+"/events/erase", `{"userExternalId":"b"}`), 201)
+	answered(t, "the undo", shop.post(t, "/issuers/"+shop.id+undo, ""), 200, `"removed":2`, `"undoneAt"`)
+	answered(t, "an undone event", shop.post(t, "/events", order("a")), 201)
+	answered(t, "a second undo", shop.post(t, "/issuers/"+shop.id+undo, ""), 200, `"removed":0`)
+	for user, want := range map[string]int{"a": 200, "b": 410, "c": 200, "d": 201, "live": 200} {
+		answered(t, user+"'s event", shop.post(t, "/events", order(user)), want)
+	}
+	if last := decoded[client.EventRuns](t, shop.send(t, "GET", runs, "")).Runs[0]; last.ID != list[0].ID {
+		t.Errorf("the last run is %+v, want the undone one", last)
+	}
+}
