@@ -12,7 +12,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -21,7 +20,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"mirnode/api"
-	"mirnode/cluster"
 	"mirnode/internal/media/likeness/scan"
 )
 
@@ -103,21 +101,13 @@ func benchArchiveScale(ctx context.Context, w *suite) (_ []Measurement, err erro
 }
 
 // pictureDesk is an issuer with a verified domain, and the folder in which it runs the program.
-type pictureDesk struct {
-	cluster      *cluster.Cluster
-	program, dir string
-}
+type pictureDesk struct{ *desk }
 
 // openPictureDesk starts nodes, and sets an issuer up at the first one as the manual does.
 func (w *suite) openPictureDesk(ctx context.Context, name string, nodes int) (_ *pictureDesk, err error) {
 	const domain = "news.test"
-	n := &pictureDesk{program: w.Program, dir: filepath.Join(w.dir, name+"-desk")}
-	if n.program == "" {
-		if n.program, err = os.Executable(); err != nil {
-			return nil, err
-		}
-	}
-	if err := os.Mkdir(n.dir, 0o700); err != nil {
+	n := &pictureDesk{}
+	if n.desk, err = w.newDesk(name, w.Program); err != nil {
 		return nil, err
 	}
 	limits := api.DefaultLimits() // a cluster turns these two off
@@ -144,44 +134,6 @@ func (w *suite) openPictureDesk(ctx context.Context, name string, nodes int) (_ 
 		return nil, errors.Join(err, n.cluster.Close())
 	}
 	return n, nil
-}
-
-// run runs the program, and returns its output and what it has cost.
-func (n *pictureDesk) run(ctx context.Context, args ...string) (output []byte, used commandCost, _ error) {
-	var stdout, stderr bytes.Buffer
-	command, state := exec.CommandContext(ctx, n.program, args...), n.cluster.State() //nolint:gosec // our own program
-	command.Dir, command.Stdout, command.Stderr = n.dir, &stdout, &stderr
-	command.Env = append(os.Environ(), "HOME="+n.dir, "XDG_CONFIG_HOME=", "MIR_IDENTITY=", "MIR_API_KEY=")
-	for _, variable := range state.Environment() {
-		command.Env = append(command.Env, variable[0]+"="+variable[1])
-	}
-	began := time.Now()
-	if err := command.Start(); err != nil {
-		return nil, used, err
-	}
-	ended, looks := make(chan error), time.NewTicker(20*time.Millisecond)
-	defer looks.Stop()
-	go func() { ended <- command.Wait() }()
-	for {
-		select {
-		case <-looks.C:
-			used.memory = max(used.memory, ownMemory(command.Process.Pid))
-		case err := <-ended:
-			if err != nil {
-				err = fmt.Errorf("mir %s: %w: %s", strings.Join(args, " "), err, &stderr)
-			}
-			used.took = time.Since(began)
-			used.busy = command.ProcessState.UserTime() + command.ProcessState.SystemTime()
-			return stdout.Bytes(), used, err
-		}
-	}
-}
-
-// commandCost is what one run of the program has cost.
-type commandCost struct {
-	took   time.Duration
-	busy   time.Duration // processor time
-	memory int64         // the most bytes that it had, or 0 if that is unknown
 }
 
 // sign signs a folder, and fails unless all its files have the expected outcome.

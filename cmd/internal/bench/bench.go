@@ -48,6 +48,10 @@ type Options struct {
 	// Photographs is how many files the folder has that the benchmark archive signs, and uploads checks.
 	// The benchmark mirror takes at most 900 of them.
 	Photographs int
+	// Rows are the sizes of the exports that the benchmark events sends.
+	Rows []int
+	// Stores are the stores that it sends them to, of StoreFiles and StorePostgres.
+	Stores []string
 	// Subscribers is how many connections read one feed.
 	Subscribers int
 	// Interval is how long each side of the verification benchmark runs in a round. An idle
@@ -83,6 +87,7 @@ func DefaultOptions() Options {
 		Held: 1_000_000, Batch: 300_000, Requests: 60_000, Spread: 1_000, Nodes: []int{3, 10}, Missed: 100_000,
 		Assertions: 1_000_000, Issuers: 1_000, Subscribers: 10_000, Partial: 1_000_000,
 		Photographs: 5_000, Interval: 300 * time.Millisecond,
+		Rows: []int{20_000, 200_000}, Stores: []string{StoreFiles, StorePostgres},
 	}
 }
 
@@ -105,6 +110,7 @@ var benchmarks = []struct {
 }{
 	{"verify", benchVerify},
 	{"submit", benchSubmitEmpty},
+	{"submit-events", benchSubmitEvents},
 	{"events", benchEvents},
 	{"fair", benchFair},
 	{"feed", benchFeed},

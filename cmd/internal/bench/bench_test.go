@@ -57,6 +57,7 @@ func TestEveryBenchmark(t *testing.T) {
 			return err
 		},
 	}
+	options.Rows, options.Stores = []int{50}, []string{bench.StorePostgres}
 	options.Database = pgtest.Start(t).URL("bench")
 	options.Peers = &bench.Peers{OpenLog: benchpeers.OpenLog, OpenTable: benchpeers.OpenTable}
 	options.Names, options.Against = bench.Names(), program
@@ -77,9 +78,48 @@ func TestEveryBenchmark(t *testing.T) {
 	if err := bench.Print(&table, measured); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"verify a claim", "verify claims in batches", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "100 issuers: from the start", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100, 5 known", "disk for a claim", "slow backup", "first history", "three shops at three homes", "Tessera", "gin with a PostgreSQL table", "a whole node: ingestion", "batches from 2000 domains", "a whole node: catching up", "a whole node: GET /assertions/{id}", "share of all flushes", "3000 claims held: from the start", "first run over 4 photographs", "40 small pictures", "a node with 150 pictures", "uploads of 1 megapixel"} {
+	for _, want := range []string{"verify a claim", "verify claims in batches", "ingest in batches", "POST /claims", "POST /events", "PostgreSQL, 50 private events by time", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "100 issuers: from the start", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100, 5 known", "disk for a claim", "slow backup", "first history", "three shops at three homes", "Tessera", "gin with a PostgreSQL table", "a whole node: ingestion", "batches from 2000 domains", "a whole node: catching up", "a whole node: GET /assertions/{id}", "share of all flushes", "3000 claims held: from the start", "first run over 4 photographs", "40 small pictures", "a node with 150 pictures", "uploads of 1 megapixel"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table has no line for %q:\n%s", want, &table)
+		}
+	}
+}
+
+// The benchmark checks that each send has stored the number of events that it should.
+func TestEventsHasEveryShape(t *testing.T) {
+	testtier.Long(t)
+	program, err := clustertest.Program()
+	if err != nil {
+		t.Fatal(err)
+	}
+	measured, err := bench.Run(t.Context(), bench.Options{
+		Names: []string{"events"}, Rows: []int{50}, Stores: []string{bench.StoreFiles},
+		Dir: t.TempDir(), Program: program,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var table strings.Builder
+	if err := bench.Print(&table, measured); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"by time: disk", "by customer: disk", "of one customer", "known from an earlier domain", "50 public events",
+	} {
+		if !strings.Contains(table.String(), want) {
+			t.Errorf("the table has no line for %q:\n%s", want, &table)
+		}
+	}
+}
+
+func TestEventsRefusesWhatItCannotMeasure(t *testing.T) {
+	for want, options := range map[string]bench.Options{
+		"at least one row":  {Rows: []int{0}, Stores: []string{bench.StoreFiles}},
+		"files or postgres": {Rows: []int{50}, Stores: []string{"bolt"}},
+	} {
+		options.Names = []string{"events"}
+		if _, err := bench.Run(t.Context(), options); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("Run(rows %v, stores %v) = %v, want an error with %q", options.Rows, options.Stores, err, want)
 		}
 	}
 }

@@ -4,63 +4,180 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"slices"
 	"time"
 )
 
-// benchEvents measures POST /events. The limit is POST /claims at the same node, for which clients sign
-// themselves. The two take turns.
-func benchEvents(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	node, err := w.startNode(ctx, "events", "discovery.refetch_age=10ms", "discovery.refetch_every=10ms")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, node.close()) }()
-	shop, err := newPartner(ctx, node.operator, node.public, w.dir, "events.example.com")
-	if err != nil {
-		return nil, err
-	}
-	if err := shop.enableEvents(ctx); err != nil {
-		return nil, err
-	}
-	apiKey, err := shop.keyFor(ctx, "events")
-	if err != nil {
-		return nil, err
-	}
+// The stores that Options.Stores can name.
+const (
+	StoreFiles    = "files"
+	StorePostgres = "postgres"
+)
 
-	each := max(1, w.Requests/lookupRounds)
-	claims, err := w.corpus.claims(ctx, 0, each*lookupRounds)
-	if err != nil {
-		return nil, err
-	}
-	var rates, limits, p99 []float64
-	for round := range lookupRounds {
-		send := func(request func(i int) []byte) (loadResult, error) {
-			return load{
-				address: node.address, connections: serveConnections, total: each, want: http.StatusCreated,
-				request: func(i int) []byte { return request(round*each + i) },
-			}.run(ctx)
-		}
-		limit, err := send(func(i int) []byte { return post("/claims", claims[i].Raw()) })
-		if err != nil {
-			return nil, err
-		}
-		result, err := send(func(i int) []byte { return post("/events", w.event(i), "x-api-key: "+apiKey) })
-		if err != nil {
-			return nil, err
-		}
-		rates, limits = append(rates, result.rate), append(limits, limit.rate)
-		p99 = append(p99, milliseconds(result.p99))
-	}
-	m := Measurement{Name: "POST /events, 64 connections, one event each", Value: median(rates), Unit: "/s"}
-	return []Measurement{
-		against(m, "POST /claims at the same node", median(limits), "≥ 0.5 ×", 0, 0.5),
-		{Name: "p99 of these", Value: median(p99), Unit: "ms", Met: true},
-	}, nil
+const (
+	// knownRowTarget is the most that a known row may cost, as a share of a new row's cost.
+	knownRowTarget = 1.0 / 3
+	// eventDiskTarget is the bytes of disk for a private event in files, in an export of at least
+	// eventDiskRows. Smaller exports also pay for the store's free pages.
+	eventDiskTarget = 800
+	eventDiskRows   = 200_000
+	// loyalCustomerRows is the most events that the shape with one customer has.
+	loyalCustomerRows = 5_000
+)
+
+// exportShape is one kind of export, with the shop that sends it.
+type exportShape struct {
+	name       string
+	visibility string
+	orders     []order
+	earlier    []order // the orders that the shop has sent at two earlier domains
 }
 
-// event returns the body of a request with event i.
-func (w *suite) event(i int) []byte {
-	return fmt.Appendf(nil, `{"userExternalId":"user-%d","eventType":%q,"occurredAt":%q}`, i,
-		w.corpus.types[i%len(w.corpus.types)], w.corpus.start.Add(time.Duration(i)*time.Second).Format(time.RFC3339))
+// exportShapes returns the shapes of a size. Only the smallest size has them all, which keeps a run
+// short.
+func exportShapes(rows int, smallest bool) []exportShape {
+	shapes := []exportShape{
+		{name: "by time", visibility: privateEvents, orders: ordersByTime(rows)},
+		{name: "by customer", visibility: privateEvents, orders: ordersByCustomer(rows)},
+	}
+	if !smallest {
+		return shapes
+	}
+	loyal := ordersOfOneCustomer(min(rows, loyalCustomerRows))
+	twice := ordersByTime(2 * rows)
+	return append(shapes,
+		exportShape{name: "of one customer", visibility: privateEvents, orders: loyal},
+		exportShape{name: "at a third domain", visibility: privateEvents, orders: twice[rows:], earlier: twice[:rows]},
+		exportShape{name: "by time", visibility: publicEvents, orders: ordersByTime(rows)},
+	)
 }
+
+// benchEvents measures what a shop's export costs a node, when its rows are new and when they are
+// known.
+func benchEvents(ctx context.Context, w *suite) (all []Measurement, _ error) {
+	if len(w.Rows) == 0 || slices.Min(w.Rows) < 1 {
+		return nil, errors.New("an export needs at least one row: check --rows")
+	}
+	for _, store := range w.Stores {
+		if store != StoreFiles && store != StorePostgres {
+			return nil, fmt.Errorf("there is no store %q: choose %s or %s", store, StoreFiles, StorePostgres)
+		}
+	}
+	for _, store := range w.Stores {
+		if store == StorePostgres && w.Database == "" {
+			w.print("  PostgreSQL is left out: it needs --store-url")
+			continue
+		}
+		for _, rows := range w.Rows {
+			for _, shape := range exportShapes(rows, rows == slices.Min(w.Rows)) {
+				measured, err := w.compareExport(ctx, store, shape)
+				if err != nil {
+					return nil, err
+				}
+				all = append(all, measured...)
+			}
+		}
+	}
+	return all, nil
+}
+
+// compareExport sends an export to a node of each build, one after the other.
+func (w *suite) compareExport(ctx context.Context, store string, shape exportShape) ([]Measurement, error) {
+	storeName := store
+	if store == StorePostgres {
+		storeName = "PostgreSQL"
+	}
+	title := fmt.Sprintf("%s, %d %s events %s", storeName, len(shape.orders), shape.visibility, shape.name)
+	w.print("  %s", title)
+	var sides [][]Measurement
+	for _, b := range w.givenBuilds() {
+		costs, err := w.sendExport(ctx, b, store, shape)
+		if err != nil {
+			return nil, fmt.Errorf("%s, at %s: %w", title, b.name, err)
+		}
+		side := costs.measurements(store, shape)
+		for i := range side {
+			side[i].Name = title + ": " + side[i].Name
+		}
+		sides = append(sides, side)
+	}
+	return w.beside(sides), nil
+}
+
+// exportCosts are the costs of an export's first and second send, and of repeating the orders of
+// the earlier domains, if there are any.
+type exportCosts struct{ fresh, known, earlier sendCost }
+
+// sendExport sends an export twice to a new node.
+func (w *suite) sendExport(ctx context.Context, b build, store string, shape exportShape) (c exportCosts, err error) {
+	s, err := w.openShop(ctx, b, store, shape.visibility)
+	if err != nil {
+		return c, err
+	}
+	defer func() { err = errors.Join(err, s.close()) }()
+	if err := sendAtEarlierDomains(ctx, s, shape.earlier); err != nil {
+		return c, err
+	}
+	if c.fresh, err = s.sendStoring(ctx, shape.orders, len(shape.orders)); err != nil {
+		return c, err
+	}
+	if c.known, err = s.sendStoring(ctx, shape.orders, 0); err != nil || len(shape.earlier) == 0 {
+		return c, err
+	}
+	if b == w.builds()[0] {
+		c.earlier, err = s.sendStoring(ctx, shape.earlier, 0)
+	} else { // another build may store these events again
+		c.earlier, err = s.send(ctx, shape.earlier)
+	}
+	return c, err
+}
+
+// sendAtEarlierDomains sends the orders in two halves, and moves to a new domain after each.
+func sendAtEarlierDomains(ctx context.Context, s *shop, orders []order) error {
+	domains := []string{"second.example.com", "third.example.com"}
+	for half := range slices.Chunk(orders, len(orders)/2+1) {
+		if _, err := s.sendStoring(ctx, half, len(half)); err != nil {
+			return err
+		}
+		if err := s.moveTo(ctx, domains[0]); err != nil {
+			return err
+		}
+		domains = domains[1:]
+	}
+	return nil
+}
+
+// measurements leaves out the processor times where the system does not report them. Public events
+// get no figure for the disk, because their index may still be in memory.
+func (c exportCosts) measurements(store string, shape exportShape) (all []Measurement) {
+	add := func(name string, value float64, unit string) *Measurement {
+		all = append(all, Measurement{Name: name, Value: value, Unit: unit, Met: true})
+		return &all[len(all)-1]
+	}
+	if c.fresh.busy > 0 {
+		add("processor time for a new row", c.fresh.microsecondsEach(), "µs")
+		add("processor time for a known row", c.known.microsecondsEach(), "µs")
+		ratio := add("a known row's share of a new one", c.known.busy.Seconds()/c.fresh.busy.Seconds(), "×")
+		if shape.visibility == privateEvents {
+			ratio.Target, ratio.Met = "≤ a third", ratio.Value <= knownRowTarget
+		}
+	}
+	if c.earlier.busy > 0 {
+		add("processor time for a row known from an earlier domain", c.earlier.microsecondsEach(), "µs")
+	}
+	add("new rows", c.fresh.rate(), "/s")
+	add("known rows", c.known.rate(), "/s")
+	if shape.visibility == privateEvents {
+		disk := add("disk for an event", float64(c.fresh.bytes)/float64(c.fresh.rows), "bytes")
+		if store == StoreFiles && c.fresh.rows >= eventDiskRows {
+			disk.Target, disk.Met = fmt.Sprintf("≤ %d bytes", eventDiskTarget), disk.Value <= eventDiskTarget
+		}
+	}
+	return all
+}
+
+func (c sendCost) microsecondsEach() float64 {
+	return float64(c.busy) / float64(time.Microsecond) / float64(c.rows)
+}
+
+func (c sendCost) rate() float64 { return float64(c.rows) / c.took.Seconds() }

@@ -64,10 +64,16 @@ func (p *partner) keyFor(ctx context.Context, scopes ...string) (string, error) 
 	return key.Secret, nil
 }
 
-// enableEvents has the home create a key for the partner's public events, publishes the key, and waits
+// A partner always chooses a visibility, because builds differ in their default.
+const (
+	privateEvents = "private"
+	publicEvents  = "public"
+)
+
+// enableEvents has the home create a key for the partner's events, publishes the key, and waits
 // until the home has found it.
-func (p *partner) enableEvents(ctx context.Context) error {
-	key, err := p.eventKey(ctx, http.MethodPost, []byte(`{"visibility":"public"}`))
+func (p *partner) enableEvents(ctx context.Context, visibility string) error {
+	key, err := p.eventKey(ctx, http.MethodPost, fmt.Appendf(nil, `{"visibility":%q}`, visibility))
 	if err != nil {
 		return err
 	}

@@ -2,8 +2,11 @@ package bench
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
+	"net/url"
 	"path/filepath"
+	"strings"
 
 	"mirnode/internal/base/masterkey"
 	"mirnode/protocol"
@@ -24,8 +27,7 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 		return nil, err
 	}
 	defer server.Close()
-	db := func(name string) kv.Shared { return server.DB(name, 0) }
-	err = db("log").View(func(tx kv.Tx) error {
+	err = server.DB("log", 0).View(func(tx kv.Tx) error {
 		if tx.Paths() != nil {
 			return errors.New("the database has data: name another schema, with search_path=NAME in the URL")
 		}
@@ -34,11 +36,7 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 	if err != nil {
 		return nil, err
 	}
-	defer func() {
-		for _, name := range []string{"log", "index", "audit", "feed"} {
-			err = errors.Join(err, db(name).Clear())
-		}
-	}()
+	defer func() { err = errors.Join(err, clearSchema(server)) }()
 	claims, err := w.corpus.claims(ctx, 0, w.Batch+lookupRounds*w.Requests)
 	if err != nil {
 		return nil, err
@@ -71,4 +69,25 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 		}, "store.url="+w.Database, "accounts.key_file="+keyFile)
 	})
 	return all, err
+}
+
+// clearSchema deletes the records that a node has stored in a schema. The tables stay.
+func clearSchema(server *postgres.Server) (err error) {
+	for _, name := range []string{"log", "index", "audit", "feed"} {
+		err = errors.Join(err, server.DB(name, 0).Clear())
+	}
+	return err
+}
+
+// newSchema returns the URL of a database with a schema that no node has used, because a cleared
+// table does not grow like a new one.
+func newSchema(database string) (string, error) {
+	address, err := url.Parse(database)
+	if err != nil {
+		return "", errors.New("--store-url is not a URL") // the parser's error would show the password
+	}
+	query := address.Query()
+	query.Set("search_path", "mir_bench_"+strings.ToLower(rand.Text()))
+	address.RawQuery = query.Encode()
+	return address.String(), nil
 }

@@ -1,0 +1,58 @@
+package bench
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// order is a row of a shop's export.
+type order struct {
+	customer int
+	at       time.Time
+}
+
+// ordersByTime returns a shop's orders, oldest first. There is one every five minutes, and a few of
+// the 7,500 customers buy often.
+func ordersByTime(count int) []order {
+	const (
+		customers = 10_007 // a prime, so that the stride reaches every number below it
+		stride    = 7_919
+	)
+	end := time.Date(2026, time.January, 1, 0, 0, 7, 0, time.UTC)
+	orders := make([]order, count)
+	for i := range orders {
+		drawn := i % customers * stride % customers
+		orders[i] = order{
+			customer: 100 + drawn*drawn/customers, // squaring favours the low numbers
+			at:       end.Add(time.Duration(i-count) * 5 * time.Minute),
+		}
+	}
+	return orders
+}
+
+// ordersByCustomer returns the same orders as ordersByTime, with each customer's orders together.
+func ordersByCustomer(count int) []order {
+	orders := ordersByTime(count)
+	slices.SortStableFunc(orders, func(a, b order) int { return cmp.Compare(a.customer, b.customer) })
+	return orders
+}
+
+// ordersOfOneCustomer returns orders that all belong to the same customer, oldest first.
+func ordersOfOneCustomer(count int) []order {
+	orders := ordersByTime(count)
+	for i := range orders {
+		orders[i].customer = 4711
+	}
+	return orders
+}
+
+// exportOf returns the orders as CSV, in the form that `mir events send` reads without flags.
+func exportOf(orders []order) []byte {
+	export := []byte("userExternalId,eventType,occurredAt\n")
+	for _, o := range orders {
+		export = fmt.Appendf(export, "c%d,transaction.completed,%s\n", o.customer, o.at.Format(time.RFC3339))
+	}
+	return export
+}
