@@ -69,7 +69,7 @@ func TestEventsArePrivateAfterARestoreThatMayHaveLostAChoice(t *testing.T) {
 		s.switchVisibility()
 		time.Sleep(onePoll)
 		s.home.stop()
-		s.must(os.RemoveAll(s.home.dir+"/data"), os.Remove(s.home.dir+"/data.revocations"))
+		s.must(os.RemoveAll(s.home.dir+"/data"), os.Remove(s.home.dir+"/data.signed.revocations"))
 		_, err := s.mir(s.home.dir, "restore %s --config %s", s.home.backup, s.home.configFile())
 		s.must(err)
 		for i, o := range s.orders[:3] {
