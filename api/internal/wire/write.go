@@ -12,7 +12,6 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/limit"
-	"mirnode/internal/base/coalesce"
 	"mirnode/internal/base/strictjson"
 	"mirnode/translog"
 )
@@ -73,7 +72,7 @@ const (
 // writeAll writes a body. A large one takes memory until it is sent, so each chunk has a deadline.
 func writeAll(c *gin.Context, body []byte) {
 	if len(body) <= answerChunk {
-		_ = coalesce.Write(c.Request.Context(), c.Writer, body) // an error means that the client is gone
+		_, _ = c.Writer.Write(body) // an error means that the client is gone
 		return
 	}
 	_ = WritePiece(c, body)

@@ -6,8 +6,6 @@ import (
 	"net"
 	"net/http"
 	"time"
-
-	"mirnode/internal/base/coalesce"
 )
 
 // Limits of every connection. The API sets shorter times for bodies, and longer ones for batches.
@@ -45,7 +43,7 @@ func (s *server) serve() error {
 	if s.tls {
 		return s.http.ServeTLS(s.listener, "", "")
 	}
-	return coalesce.Serve(s.http, s.listener)
+	return s.http.Serve(s.listener)
 }
 
 // shutdown waits for running requests until ctx ends. It then aborts them, and returns an error.
