@@ -25,6 +25,9 @@ const (
 	loyalCustomerRows = 5_000
 )
 
+// sortedByTime names the usual shape. Only its pages can be filled, so only it has a target for the disk.
+const sortedByTime = "by time"
+
 // exportShape is one kind of export, with the shop that sends it.
 type exportShape struct {
 	name       string
@@ -37,7 +40,7 @@ type exportShape struct {
 // short.
 func exportShapes(rows int, smallest bool) []exportShape {
 	shapes := []exportShape{
-		{name: "by time", visibility: privateEvents, orders: ordersByTime(rows)},
+		{name: sortedByTime, visibility: privateEvents, orders: ordersByTime(rows)},
 		{name: "by customer", visibility: privateEvents, orders: ordersByCustomer(rows)},
 	}
 	if !smallest {
@@ -169,7 +172,7 @@ func (c exportCosts) measurements(store string, shape exportShape) (all []Measur
 	add("known rows", c.known.rate(), "/s")
 	if shape.visibility == privateEvents {
 		disk := add("disk for an event", float64(c.fresh.bytes)/float64(c.fresh.rows), "bytes")
-		if store == StoreFiles && c.fresh.rows >= eventDiskRows {
+		if store == StoreFiles && c.fresh.rows >= eventDiskRows && shape.name == sortedByTime {
 			disk.Target, disk.Met = fmt.Sprintf("≤ %d bytes", eventDiskTarget), disk.Value <= eventDiskTarget
 		}
 	}
