@@ -31,7 +31,7 @@ linters:
         - G304 # a program that reads the files its user names
     misspell:
       locale: UK
-      ignore-rules: [artifact, artifacts, color, leveler] # the protocol's word, and two of Go's
+      ignore-rules: [artifact, artifacts, color, leveler, humanize] # the protocol's word, two of Go's, and a module
     nolintlint:
       require-explanation: true
       require-specific: true

@@ -26,11 +26,6 @@ func New(pattern string) *Regexp {
 	return r
 }
 
-// Find returns the first match, or nil.
-func (r *Regexp) Find(b []byte) []byte {
-	return r.compiled().Find(b)
-}
-
 // FindAllString returns at most n matches, or all if n is negative.
 func (r *Regexp) FindAllString(s string, n int) []string {
 	return r.compiled().FindAllString(s, n)

@@ -14,9 +14,6 @@ import (
 	"mirnode/internal/media/extent"
 )
 
-// Decode returns a JPEG, PNG, WebP, GIF, TIFF or BMP picture at its full size. It runs no other program.
-func Decode(file io.ReaderAt) (Picture, error) { return decode(file, readMetadata(fromStart(file))) }
-
 func decode(file io.ReaderAt, m metadata) (Picture, error) {
 	if m.planar {
 		return Picture{}, tiff.UnsupportedError("each colour is stored separately")
