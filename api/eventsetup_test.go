@@ -79,7 +79,8 @@ func TestTheKeysThatEraseIncludeReplacedOnesAndEarlierDomains(t *testing.T) {
 		return keys
 	}
 	wantKeys("before events have been started", 0)
-	shop.publishes(t, shop.eventKeys(t, "POST", "")...)
+	answered(t, "a start without a choice", shop.post(t, keyPath, ""), 200)
+	shop.publishes(t, shop.eventKeys(t, "GET", "")...)
 	answered(t, "a private event", shop.post(t, "/events", event("1", "account.created", at)), 201)
 	wantKeys("with only private events", 0)
 

@@ -77,7 +77,8 @@ func TestAListThatHasLostItsSecondsIsRefusedWhole(t *testing.T) {
 			{"saved by a spreadsheet", []string{"a@00", "b@00", "c@00", "d@00", "new@00"}, 422},
 			{"with seconds, after a list without", []string{"d@17", "e@40"}, 422},
 			{"one such row", []string{"f@00", "a@12"}, 200},
-			{"such rows are only half of the new ones", []string{"g@00", "h@00", "k@00", "l@00"}, 200},
+			{"mostly new orders, without any seconds", []string{"g@00", "h@00", "k@00", "l@00", "m@00"}, 422},
+			{"such rows are only half of the new ones", []string{"g@00", "h@00", "k@07", "l@09"}, 200},
 			{"further orders in the same minute", []string{"i@30", "j@30"}, 200},
 		} {
 			answered(t, c.name, shop.purchases(t, c.rows...), c.status)

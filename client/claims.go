@@ -29,9 +29,9 @@ type Kept struct {
 
 	// Private is set for a private event, whose Receipt commits to the claim under Salt (64 hex
 	// digits). The three come together, and [Client.PrivateEvent] returns them too.
-	Private bool            `json:"private,omitempty"`
-	Salt    string          `json:"salt,omitempty"`
-	Claim   json.RawMessage `json:"claim,omitempty"` // exactly as it was signed
+	Private bool             `json:"private,omitempty"`
+	Salt    string           `json:"salt,omitempty"`
+	Claim   *json.RawMessage `json:"claim,omitempty"` // exactly as it was signed
 
 	// Warning is set only by nodes before 1.0, for a new event that may repeat a stored one.
 	Warning string `json:"warning,omitempty"`
@@ -198,8 +198,8 @@ func (c *Client) submitBatch(ctx context.Context, claims [][]byte, o SubmitOptio
 	return results, c.sendBatch(ctx, Request{Path: "/claims/batch"}, claims, waiting, results, o)
 }
 
-// sendBatch posts the documents that wait with a request, those that the node was too busy for also again, and enters
-// their results.
+// sendBatch posts the waiting documents with a request, and enters their results. It sends those again
+// that the node was too busy for.
 func (c *Client) sendBatch(
 	ctx context.Context, r Request, documents [][]byte, waiting []int, results []BatchResult, o SubmitOptions,
 ) error {

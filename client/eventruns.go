@@ -17,7 +17,7 @@ type EventRun struct {
 	UndoneAt time.Time `json:"undoneAt,omitzero"`
 }
 
-// EventRuns are an issuer's latest twenty runs. The first is the one that has stored an event last.
+// EventRuns are an issuer's latest 200 runs. The first is the one that has stored an event last.
 type EventRuns struct {
 	IssuerID string     `json:"issuerId" answer:"required"`
 	Runs     []EventRun `json:"runs" answer:"required"`

@@ -40,6 +40,8 @@ type PrivateTrace struct {
 	Event  [32]byte // keyed hashes of the subject and of the event
 	Domain string
 	At     time.Time // of the erasure
+	// Issuers is set for an erased user. It has the IDs whose claims about the user go with the trace.
+	Issuers []string
 }
 
 // privateReason is the reason of every erasure of a private claim.

@@ -39,9 +39,32 @@ func (s *Store) TracePrivate(
 
 // TraceUser returns the trace that erases a user: from now on, [Past.Erasure] reports all events about
 // the subject (in lower case) that have happened by now. The subject need not be the domain's own,
-// because the trace concerns no other domain, and gives the subject no owner.
-func (s *Store) TraceUser(domain, subject string) PrivateTrace {
-	return PrivateTrace{Event: privatedb.NewEvent(s.subjectMark(subject), s.userMark(domain)), At: s.options.Now()}
+// because the trace concerns no other domain, and gives the subject no owner. issuers are the IDs of the
+// issuer that erases the user.
+func (s *Store) TraceUser(issuers []string, domain, subject string) PrivateTrace {
+	event := privatedb.NewEvent(s.subjectMark(subject), s.userMark(domain))
+	return PrivateTrace{Event: event, At: s.options.Now(), Issuers: issuers}
+}
+
+// eraseUserClaims erases the claims that an erased user still has, and returns their number. A restored
+// copy can have some that no trace names, because they had been undone before the erasure.
+func (s *Store) eraseUserClaims(db privatedb.DB, user PrivateTrace) (erased int, _ error) {
+	if len(user.Issuers) == 0 {
+		return 0, nil
+	}
+	for _, state := range db.About(user.Event[:]) {
+		onShelf := func(issuer string) bool { return state.Key.IndexKey == s.privateShelf(issuer) }
+		if !state.Held() || !slices.ContainsFunc(user.Issuers, onShelf) {
+			continue
+		}
+		if claim, err := db.Claim(state.Key); err == nil && !claim.IngestedAt.After(user.At) {
+			if err := db.Erase(state, claim.Host(), user.At); err != nil {
+				return erased, err
+			}
+			erased++
+		}
+	}
+	return erased, nil
 }
 
 func (s *Store) userMark(domain string) []byte { return s.mark("erased user of %s", domain) }
@@ -140,6 +163,11 @@ func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased
 				if err := db.Erase(state, trace.Domain, trace.At); err != nil {
 					return nil, err
 				}
+				others, err := s.eraseUserClaims(db, trace)
+				if err != nil {
+					return nil, err
+				}
+				deleted += others
 			}
 			return nil, nil
 		}

@@ -26,9 +26,7 @@ func (t *transaction) addToRun(shelf uint64, run string, results []PrivateResult
 	part := privatedb.Part{Run: privatedb.RunID(t.store.mark("run %s", run)), At: t.time()}
 	for i := range results {
 		if r := &results[i]; r.Err == nil && !r.Duplicate {
-			if part.Count++; part.First == 0 {
-				part.First = r.Seq
-			}
+			part.First, part.Count = cmp.Or(part.First, r.Seq), part.Count+1
 		}
 	}
 	if run == "" || part.Count == 0 {
@@ -109,7 +107,8 @@ func (s *Store) removeParts(ctx context.Context, shelf uint64, parts []privatedb
 		err := s.viewPrivate(ctx, func(db privatedb.DB) error {
 			keys, more = nil, false
 			for key := range db.Shelf(start) {
-				if from, more = key, len(keys) == MaxBatch; more {
+				if len(keys) == MaxBatch {
+					from, more = key, true
 					break
 				}
 				if inParts(key.At.Seq()) {

@@ -88,3 +88,17 @@ func TestEventsArePrivateAfterARestoreThatMayHaveLostAChoice(t *testing.T) {
 		}
 	})
 }
+
+// The erasure finds no events, so only the user's mark can tell that the backup's must go.
+func TestARestoreBringsBackNoUndoneEventOfAnErasedUser(t *testing.T) {
+	asSeller(t, func(s *seller) {
+		s.sendList()
+		s.backUp()
+		s.undo()
+		for _, user := range customers {
+			s.eraseUser(user)
+		}
+		time.Sleep(onePoll)
+		s.restore()
+	})
+}

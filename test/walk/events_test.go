@@ -165,8 +165,9 @@ func (s *seller) sendList() {
 	}
 }
 
-func (s *seller) erase() {
-	user := pick(s.random, customers)
+func (s *seller) erase() { s.eraseUser(pick(s.random, customers)) }
+
+func (s *seller) eraseUser(user string) {
 	s.want.erase(user, time.Now())
 	status, err := s.api.EraseEvents(s.t.Context(), s.id, client.ErasureOrder{User: user})
 	if err != nil || status.Kept > 0 {
@@ -176,7 +177,7 @@ func (s *seller) erase() {
 
 func (s *seller) undo() {
 	list, err := s.api.EventRuns(s.t.Context(), s.id)
-	if err != nil || len(list.Runs) != min(20, s.want.runs) {
+	if err != nil || len(list.Runs) != s.want.runs {
 		s.t.Fatalf("the runs are %+v, %v; want %d", list, err, s.want.runs)
 	}
 	if s.want.runs > 0 {
@@ -247,11 +248,24 @@ func (s *seller) restore() {
 	s.must(restore(s.home, nil))
 	time.Sleep(2 * onePoll)
 	s.want.restore(s.backup)
+	s.compareErased()
 	for run := range s.runIDs {
 		if run > s.want.runs {
 			delete(s.runIDs, run)
 		} else {
 			s.undoRun(run)
+		}
+	}
+}
+
+// compareErased checks that a restore has brought back no order that an erasure covers.
+func (s *seller) compareErased() {
+	for _, o := range s.orders {
+		if !o.at.Before(s.want.erased[o.user]) {
+			continue
+		}
+		if status := s.post("/events", s.eventOf(o), nil); status != http.StatusGone {
+			s.t.Fatalf("after the restore, the erased %+v got the status %d, want 410", o, status)
 		}
 	}
 }

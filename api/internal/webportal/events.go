@@ -37,9 +37,10 @@ func portalEvents(limit int) portalPart {
 	}
 }
 
-// portalLastRun reads the latest run of private events, for those who may undo it.
+// portalLastRun reads the latest run of private events, for those who may undo it. While events are
+// public, that run need not be the last list.
 func portalLastRun(a *API, c *gin.Context, v *portal.View) error {
-	if a.Events == nil || a.Events.Private == nil || !v.Manages() {
+	if a.Events == nil || a.Events.Private == nil || !v.Manages() || v.Visibility != client.EventsPrivate {
 		return nil
 	}
 	list, err := a.Events.Private.Runs(c.Request.Context(), v.Issuer.ID, 1)

@@ -199,7 +199,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await type(page, "ID of the user to erase", "04711");
   await push(page, "Erase the events");
   await push(page, "Yes, continue");
-  await see(page, /^This server found no events for the ID “04711”\. Is it written exactly as in your events.*before\.$/);
+  await see(page, /^This server found no events for the ID “04711”\. Is it written exactly as in your events.*will be refused\.$/);
   await type(page, "ID of the user to erase", "4711");
   await push(page, "Erase the events");
   await page.getByRole("dialog").getByText("the user “4711”").waitFor();
@@ -261,7 +261,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, `The test event arrived at ${process.env.RECEIVER}.`);
   await look(page, "portal-webhooks");
   await follow(page, "Usage and limits");
-  await page.locator("li", { hasText: /Events, this month\s*102/ }).waitFor();
+  await page.locator("li", { hasText: /Events, this month\s*352/ }).waitFor();
   await look(page, "portal-usage");
   await follow(page, "Audit log");
   await page.locator("li", { hasText: "owner@boots.example added the webhook https://boots.test" }).first().waitFor();

@@ -1,7 +1,8 @@
 // The page of events: one from a form, or a list from a file.
+import { element as make } from "../../js/dom.js";
 import { onFiles } from "../../js/files.js";
 import { define, refresh } from "./actions.js";
-import { ask, download, element, issuer, make, nodeTime, Refusal, request, run, text } from "./common.js";
+import { ask, download, element, issuer, nodeTime, Refusal, request, run, text } from "./common.js";
 import { form, listReader, open, remember } from "./eventlist.js";
 import { patiently, withProgress } from "./many.js";
 import { allowChecks, deferChecks, membersOf } from "./portal.js";

@@ -82,6 +82,7 @@ func warnOfNoEvents(cmd *cobra.Command, order client.ErasureOrder) {
 	}
 	cli.Note(cmd, "warning: no events were found for this ID. Is it written exactly as in your events, with the same "+
 		"capitals? The events may also have been erased before.")
+	cli.Note(cmd, "If you send events for this ID that have happened by now, the node will refuse them.")
 }
 
 // follow waits for the request of one domain to spread, if one was logged, and updates its status.

@@ -249,6 +249,15 @@ func (s *sending) summary(seconds float64) string {
 		amount.Count(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
 }
 
+// offerUndo names the command that undoes the list. The key of a shop's server cannot run it.
+func (s *sending) offerUndo() {
+	if manages, known := s.home.HasScope("manage"); known && !manages {
+		cli.Note(s.cmd, "If this list was wrong, it can be undone with an API key that has the scope manage.")
+		return
+	}
+	cli.Note(s.cmd, "If this list was wrong, run: mir events undo --run last")
+}
+
 // summarise ends the messages.
 func (s *sending) summarise(ended, advice string) {
 	s.meter.Clear()
@@ -260,7 +269,7 @@ func (s *sending) summarise(ended, advice string) {
 	s.repeats.Print(s.cmd, "event", repeatAdvice)
 	s.reasons.Print(s.cmd)
 	if s.undoable {
-		cli.Note(s.cmd, "If this list was wrong, run: mir events undo --run last")
+		s.offerUndo()
 	}
 	cli.Note(s.cmd, "%s%s%s", ended, s.summary(s.meter.Seconds()), advice)
 }

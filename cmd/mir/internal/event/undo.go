@@ -38,10 +38,18 @@ func newUndoCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			run, err := chooseRun(cmd, list.Runs, name)
+			if name == "" && cli.WantsJSON(cmd) {
+				return cli.PrintJSON(cmd, list)
+			}
+			if name == lastRun && sendsPublic(home, identity.IssuerID) {
+				cli.Note(cmd, "Your events are public now, so the last list may not be among the runs.")
+				name = ""
+			}
+			i, err := chooseRun(cmd, list.Runs, name)
 			if err != nil {
 				return err
 			}
+			run := list.Runs[i]
 			if run.UndoneAt.IsZero() {
 				if err := confirmUndo(cmd, run, yes); err != nil {
 					return err
@@ -49,39 +57,47 @@ func newUndoCommand() *cobra.Command {
 			}
 			return cli.Show(home, http.MethodPost, path+"/"+run.ID+"/undo", nil,
 				func(undone *client.UndoneEvents) error {
-					return printUndone(cmd, run, undone.Removed)
+					return printUndone(cmd, list.Runs[i:], undone.Removed)
 				})
 		},
 	}
-	cmd.Flags().StringVar(&name, "run", "", `"last" for the latest list that has stored an event, or the ID of a run`)
+	cmd.Flags().StringVar(&name, "run",
+		"", `"last" for the latest list that has stored a private event, or the ID of a run`)
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	issuer.AddIssuerFlags(cmd)
 	return cmd
 }
 
-// chooseRun returns the run that the user has named. Otherwise it lists them.
-func chooseRun(cmd *cobra.Command, runs []client.EventRun, name string) (client.EventRun, error) {
+// sendsPublic reports whether the home says that the issuer's new events are public.
+func sendsPublic(home *cli.Client, issuer string) bool {
+	keys, _, err := cli.Get[client.EventKeys](home, "/issuers/"+issuer+"/events/key")
+	return err == nil && keys.Visibility == client.EventsPublic
+}
+
+// chooseRun returns the index of the run that the user has named. Otherwise it lists the runs.
+func chooseRun(cmd *cobra.Command, runs []client.EventRun, name string) (int, error) {
+	const others = "Public events, and lists from before version 1.0, can only be erased: " +
+		"see docs/guides/something-went-wrong.md."
 	if len(runs) == 0 {
-		return client.EventRun{}, cli.Rejected(cli.WithHint("the node has no run of private events to undo",
-			"Public events, and lists from before version 1.0, can only be erased: "+
-				"see docs/guides/something-went-wrong.md."))
+		return 0, cli.Rejected(cli.WithHint("the node has no run of private events to undo", others))
 	}
 	if name == lastRun {
-		return runs[0], nil
+		return 0, nil
 	}
 	if i := slices.IndexFunc(runs, func(run client.EventRun) bool { return run.ID == name }); i >= 0 {
-		return runs[i], nil
+		return i, nil
 	}
 	for _, run := range runs {
-		undone := ""
+		events := amount.Count(run.Events, "event")
 		if !run.UndoneAt.IsZero() {
-			undone = ", undone"
+			events += ", undone"
 		}
-		cli.Note(cmd, "%s  %s  %s%s", cli.Printable(run.ID), cli.FormatTime(run.SentAt), amount.Count(run.Events,
-			"event"),
-			undone)
+		cli.Note(cmd, "%s  %s  %s", cli.Printable(run.ID), cli.FormatTime(run.SentAt), events)
 	}
-	return client.EventRun{}, errors.New("choose one of these runs with --run ID, or the first with --run " + lastRun)
+	if name != "" {
+		return 0, cli.WithHint("--run names none of these runs", others)
+	}
+	return 0, cli.WithHint("choose one of these runs with --run ID", others)
 }
 
 // confirmUndo says what would be removed, and returns an error unless the user agrees.
@@ -92,7 +108,7 @@ func confirmUndo(cmd *cobra.Command, run client.EventRun, yes bool) error {
 		return nil
 	}
 	if !cli.Attended(cmd) {
-		return cli.WithHint("nothing was removed, because nobody can be asked",
+		return cli.WithHint("nothing was removed, because there is no terminal to confirm it at",
 			fmt.Sprintf("To remove them, run: mir events undo --run %s --yes", cli.Printable(run.ID)))
 	}
 	agreed, err := cli.Confirm(cmd, "Remove them?")
@@ -102,9 +118,15 @@ func confirmUndo(cmd *cobra.Command, run client.EventRun, yes bool) error {
 	return err
 }
 
-func printUndone(cmd *cobra.Command, run client.EventRun, removed int) error {
-	if !run.UndoneAt.IsZero() {
-		return cli.Print(cmd, "The list of %s has already been undone.\n", cli.FormatTime(run.SentAt))
+// printUndone reports on the first of some runs. A list that was sent in two attempts is two runs, so it
+// also names the run before.
+func printUndone(cmd *cobra.Command, runs []client.EventRun, removed int) error {
+	if !runs[0].UndoneAt.IsZero() {
+		return cli.Print(cmd, "The list of %s has already been undone.\n", cli.FormatTime(runs[0].SentAt))
+	}
+	if len(runs) > 1 && runs[1].UndoneAt.IsZero() {
+		cli.Note(cmd, "The list of %s stays, with %s. If that was wrong too, run: mir events undo --run %s",
+			cli.FormatTime(runs[1].SentAt), amount.Count(runs[1].Events, "event"), cli.Printable(runs[1].ID))
 	}
 	return cli.Print(cmd, "The node has removed %s. Now send the right list.\n", amount.Count(removed, "event"))
 }

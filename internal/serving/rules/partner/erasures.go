@@ -136,9 +136,10 @@ func (e *Erasures) erasePrivate(ctx context.Context, issuer string, subjects []e
 	for _, s := range subjects {
 		count, err := e.Events.Private.EraseSubject(ctx, private.Scope{Issuer: issuer, Domain: s.Domain,
 			Subject: s.Hash})
-		if erased += count; err != nil {
-			return erased, err
+		if err != nil {
+			return 0, err
 		}
+		erased += count
 	}
 	return erased, nil
 }

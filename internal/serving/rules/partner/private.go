@@ -20,7 +20,7 @@ func (e *Events) ShowPrivate(ctx context.Context, issuer string, sigHash [32]byt
 }
 
 // maxRuns bounds the runs that are listed.
-const maxRuns = 20
+const maxRuns = 200
 
 // Runs returns an issuer's latest runs of private events.
 func (e *Events) Runs(ctx context.Context, issuer string) (*client.EventRuns, error) {

@@ -49,14 +49,15 @@ type row struct {
 }
 
 var errLostSeconds = refusal.New(refusal.Unprocessable,
-	"export the list with the same precision as before, or export only later orders; a spreadsheet may drop "+
-		"the seconds when it saves a file",
+	"a spreadsheet may drop the seconds when it saves a file, so export the list again, or export only later "+
+		"orders. If a list without seconds has been stored, even in part, undo that one first",
 	"the list repeats known events with times of another precision, so they would count twice: either these "+
 		"times or the earlier ones have no seconds")
 
 // recognise answers the rows whose events are known or erased, and returns the others in their order. The
 // caller holds the users' locks. The errors are errLostSeconds, and those of the store.
 func (e *Events) recognise(ctx context.Context, rows []*row) (fresh []*row, _ error) {
+	hasSeconds := slices.ContainsFunc(rows, func(r *row) bool { return !r.at.Equal(r.at.Truncate(time.Minute)) })
 	open, err := e.findExact(ctx, rows)
 	if err != nil {
 		return nil, err
@@ -73,11 +74,13 @@ func (e *Events) recognise(ctx context.Context, rows []*row) (fresh []*row, _ er
 			r.item.Repeats = first.item
 			continue
 		}
-		if fresh = append(fresh, r); r.inKnownMinute {
+		fresh = append(fresh, r)
+		if r.inKnownMinute {
 			inKnownMinutes++
 		}
 	}
-	if inKnownMinutes >= 2 && 2*inKnownMinutes > len(fresh) {
+	// In a list with seconds, a few rows can share the minute of an event that happened on the dot.
+	if inKnownMinutes >= 2 && (!hasSeconds || 2*inKnownMinutes > len(fresh)) {
 		return nil, errLostSeconds
 	}
 	return fresh, nil
@@ -185,9 +188,10 @@ func (e *Events) findErased(ctx context.Context, rows []*row) ([]*row, error) {
 		for _, past := range r.user.pasts {
 			requested := e.Intake.Requests.ErasedSubject(past.Domain, past.Subject, r.at)
 			erased := cmp.Or(requested, marks[next], past.Erasure(sought[next].Type, r.at))
-			if next++; erased != nil && r.item.Err == nil {
+			if erased != nil && r.item.Err == nil {
 				r.item.Err = erased
 			}
+			next++
 		}
 	}
 	return unanswered(rows), nil

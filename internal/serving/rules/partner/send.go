@@ -130,8 +130,17 @@ func subjectsOfAll(users []*user) (all []events.Subject) {
 
 // accept hands the items to the intake, which leaves those alone that have an answer.
 func (s *Sender) accept(ctx context.Context, r Request, items []intake.Item) {
+	// A write goes on when its client leaves, and the users must stay locked until it has ended.
+	deadline, bounded := ctx.Deadline()
+	ctx = context.WithoutCancel(ctx)
+	if bounded {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline)
+		defer cancel()
+	}
 	from := s.from
-	switch from.Run = r.Run; {
+	from.Run = r.Run
+	switch {
 	case r.List:
 		from.Run = cmp.Or(r.Run, rand.Text())
 		s.events.Intake.AcceptBatch(ctx, from, items)

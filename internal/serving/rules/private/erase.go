@@ -12,8 +12,9 @@ import (
 
 // erasure is the state of an erased event in the journal of revocations. Its JSON is a stored format.
 type erasure struct {
-	Domain string    `json:"domain"`
-	At     time.Time `json:"at"`
+	Domain  string    `json:"domain"`
+	At      time.Time `json:"at"`
+	Issuers []string  `json:"issuers,omitempty"` // only for an erased user
 }
 
 // EraseSubject erases an issuer's private events about a subject at once, and returns their number.
@@ -25,7 +26,7 @@ func (e *Events) EraseSubject(ctx context.Context, scope Scope) (erased int, _ e
 	if err != nil {
 		return 0, err
 	}
-	traces = append(traces, e.Store.TraceUser(scope.Domain, scope.Subject))
+	traces = append(traces, e.Store.TraceUser(e.idsOf(scope.Issuer), scope.Domain, scope.Subject))
 	if erased, err = e.erase(ctx, traces); err != nil || e.Forget == nil {
 		return erased, err
 	}
@@ -94,7 +95,7 @@ func (e *Events) EraseAny(ctx context.Context, sigHash [32]byte) error {
 func (e *Events) erase(ctx context.Context, traces []store.PrivateTrace) (erased int, _ error) {
 	states := restore.States{}
 	for _, trace := range traces {
-		state, err := json.Marshal(erasure{trace.Domain, trace.At.UTC().Truncate(time.Millisecond)})
+		state, err := json.Marshal(erasure{trace.Domain, trace.At.UTC().Truncate(time.Millisecond), trace.Issuers})
 		if err != nil {
 			return 0, err
 		}
@@ -115,7 +116,9 @@ func (e *Events) ReapplyErasures(ctx context.Context) (erased int, _ error) {
 		if err := json.Unmarshal([]byte(state), &recorded); err != nil {
 			return 0, err
 		}
-		traces = append(traces, store.PrivateTrace{Event: key.Hash, Domain: recorded.Domain, At: recorded.At})
+		traces = append(traces, store.PrivateTrace{
+			Event: key.Hash, Domain: recorded.Domain, At: recorded.At, Issuers: recorded.Issuers,
+		})
 	}
 	return e.Store.ErasePrivate(ctx, traces)
 }
