@@ -75,8 +75,8 @@ func servedKeys(server string, keys []protocol.DomainKey) served {
 		return served{server: server, text: "has no key"}
 	}
 	slices.Sort(names)
-	return served{server, fmt.Sprintf("has %s (%s)", amount.Count(len(names), "key"), strings.Join(names,
-		", ")), len(names)}
+	has := fmt.Sprintf("has %s (%s)", amount.Count(len(names), "key"), strings.Join(names, ", "))
+	return served{server, has, len(names)}
 }
 
 func (d *Discoverer) compareNameServers(ctx context.Context, name string) (result Comparison) {

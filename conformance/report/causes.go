@@ -48,9 +48,8 @@ func untested(r *conformance.Result) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return amount.Count(r.Untested(), "case") + " could not be tested, " + pick(len(all), "because ",
-		"partly because ") +
-		all[0].Text
+	return amount.Count(r.Untested(), "case") + " could not be tested, " +
+		pick(len(all), "because ", "partly because ") + all[0].Text
 }
 
 func idsOf(outcomes []*conformance.Outcome) []string {

@@ -12,6 +12,7 @@ import (
 	"crypto/ed25519"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -80,7 +81,7 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 	if path == "" {
 		return nil, nil
 	}
-	data, err := textfile.Read(path, MaxCertificateBytes)
+	data, err := ReadText(path, MaxCertificateBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -159,4 +160,15 @@ func decodeAll(data []byte) (blocks []*pem.Block) {
 		}
 		blocks, data = append(blocks, block), rest
 	}
+}
+
+// ReadText is [textfile.Read] for a file that should be in PEM format. Its error says how to convert a
+// binary one.
+func ReadText(path string, limit int64) ([]byte, error) {
+	text, err := textfile.Read(path, limit)
+	if errors.Is(err, textfile.ErrNotText) {
+		return nil, fmt.Errorf("%s is not in PEM format: convert a DER file with `openssl x509 -inform der` or "+
+			"`openssl pkey -inform der`, or save a text in UTF-16 as UTF-8", path)
+	}
+	return text, err
 }

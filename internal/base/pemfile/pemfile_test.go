@@ -178,6 +178,10 @@ func TestCertificates(t *testing.T) {
 	if _, err := pemfile.ReadCertificates(write(t, "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")); err == nil {
 		t.Error("a broken certificate is accepted")
 	}
+	der := write(t, "\x30\x82\x01\x00\x30\x81\xa7\xa0\x03\x02\x01\x02")
+	if _, err := pemfile.ReadCertificates(der); err == nil || !strings.Contains(err.Error(), "-inform der") {
+		t.Errorf("a certificate in DER: %v", err)
+	}
 }
 
 // ecKey returns a key as `openssl ecparam -name prime256v1 -genkey` writes it.

@@ -1,7 +1,8 @@
 // Package document decides what a file or a text is that somebody was sent: a claim, something with a
 // claim in it, a saved proof, or an ordinary file. It verifies nothing.
 //
-// The look-up page follows the same rule in JavaScript. testdata/documents.json holds both to it.
+// The look-up page follows the same rule in JavaScript, and testdata/documents.json holds both to it. The
+// page also recognises UTF-16 without a byte order mark, so that it never looks such a claim up as a file.
 package document
 
 import (

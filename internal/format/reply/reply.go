@@ -5,7 +5,7 @@
 // asked for (routes.go). A stream must have the media type that was asked for, and must be whole
 // (stream.go). A list must not lead back to one of its pages (cursors.go).
 //
-// The checks require only what nodes send since 0.11. They compare no addresses or domains, which
+// The checks require only what nodes have sent since 0.11. They compare no addresses or domains, which
 // a node may spell differently. They catch accidents, and not a node that lies: signed records and
 // proofs do that.
 package reply

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 
+	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 )
@@ -53,11 +54,11 @@ func (c *Certificates) load() (*loadedCertificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	cert, err := textfile.Read(c.certFile, textfile.MaxSmall)
+	cert, err := pemfile.ReadText(c.certFile, textfile.MaxSmall)
 	if err != nil {
 		return nil, fmt.Errorf("tls.cert: %w", err)
 	}
-	key, err := textfile.Read(c.keyFile, textfile.MaxSmall)
+	key, err := pemfile.ReadText(c.keyFile, textfile.MaxSmall)
 	if err != nil {
 		return nil, fmt.Errorf("tls.key: %w", err)
 	}

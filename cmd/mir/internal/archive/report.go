@@ -343,8 +343,8 @@ func (r *report) printText(j *journal, complete bool) error {
 			cli.Printable(r.uncoded) + ". For public sound files, add --detail-code --recordings.\n"
 	}
 	if r.undated > 0 {
-		text += "To add the date of publication to " + amount.Count(r.undated,
-			"earlier statement") + ", use --add-dates.\n"
+		text += "To add the date of publication to " +
+			amount.Count(r.undated, "earlier statement") + ", use --add-dates.\n"
 	}
 	if !complete && cli.ChangeUnanswered(r.cmd.Context()) {
 		text += "An answer is missing, so the node may have carried out more than this summary shows.\n"

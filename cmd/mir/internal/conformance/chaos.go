@@ -85,8 +85,8 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 		return err
 	}
 	cli.Note(r.cmd, "Starting %s, with faults for %v by the seed %q: %s, %s.", amount.Count(r.cluster, "node"),
-		r.chaos.time, r.seed, amount.Count(len(plan.Events), "event"), amount.Count(len(plan.Submissions),
-			"submission"))
+		r.chaos.time, r.seed, amount.Count(len(plan.Events), "event"),
+		amount.Count(len(plan.Submissions), "submission"))
 	began := time.Now()
 	within, over := context.WithTimeoutCause(ctx, r.timeout, errors.New(r.overtime()))
 	defer over()

@@ -188,8 +188,8 @@ func (r *monitorResult) page(out io.Writer) *cli.Page {
 		}
 	}
 	page.Text(page.Bold(fmt.Sprintf("%s: %s, %s of yours seen; %d of %s answered", r.Domain,
-		amount.Count(len(r.Strange), "strange key"), amount.Count(r.Own, "key"), asked, amount.Count(len(r.Nodes),
-			"node"))))
+		amount.Count(len(r.Strange), "strange key"), amount.Count(r.Own, "key"),
+		asked, amount.Count(len(r.Nodes), "node"))))
 	if len(r.Strange) > 0 {
 		page.Text("  If the key is yours, name it with --expect or --fingerprint. If not, somebody was able to " +
 			"publish in your\n" +

@@ -68,10 +68,13 @@ func ChoosePassphrase(cmd *cobra.Command, flag string) ([]byte, error) {
 			return nil, err
 		}
 	}
+	if textfile.IsUnmarkedUTF16(passphrase) {
+		return nil, fmt.Errorf("--%s: %w", flag, textfile.ErrNotText)
+	}
 	if n := len([]rune(string(passphrase))); n < minPassphraseChars {
 		return nil, cli.WithHint(
-			fmt.Sprintf("the passphrase has %s, but needs at least %d", amount.Count(n,
-				"character"), minPassphraseChars),
+			fmt.Sprintf("the passphrase has %s, but needs at least %d",
+				amount.Count(n, "character"), minPassphraseChars),
 			"Use four or five words that do not form a sentence.")
 	}
 	if file != "" {

@@ -20,9 +20,8 @@ func (s *screen) ownLog() {
 	}
 	for _, log := range s.Logs {
 		if log.Own {
-			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, amount.Count(cosigners,
-				"cosigner"),
-				log.CosignedSize)
+			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size,
+				amount.Count(cosigners, "cosigner"), log.CosignedSize)
 		}
 	}
 }

@@ -15,7 +15,7 @@ const MaxListed = 200
 // AppendList appends a page of an issuer's assertions, newest first, including revoked ones. It has
 // at most limit (1 to MaxListed) of them. The cursor is empty for the first page, and then the
 // nextCursor of the previous page. If the caller is the issuer and this node is its home, each has
-// its note. An unknown issuer, an invalid limit and a cursor of another list are *Refusals.
+// its note. An unknown issuer, an invalid limit and a cursor of another list are refusals.
 func (s *Service) AppendList(
 	ctx context.Context, dst []byte, issuerID string, limit int, cursor string, caller *hosted.Caller,
 ) ([]byte, error) {

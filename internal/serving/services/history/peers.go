@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"strings"
 	"time"
 
 	"mirnode/client"
@@ -74,9 +73,6 @@ func (q *Queries) namedPeers() (sources []*source) {
 func (q *Queries) askPeer(ctx context.Context, node string, r *request) (found rows, err error) {
 	err = q.channel().Call(ctx, route, node, r, &found, int64(r.Limit)*maxRowBytes)
 	if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusBadRequest {
-		if r.Grant != nil && strings.HasPrefix(status.Message, "the link is for ") { // it has ignored the grant
-			return found, refuse("its version cannot answer about a platform whose home is not your node")
-		}
 		return found, refuse(status.Message)
 	}
 	return found, err

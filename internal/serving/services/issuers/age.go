@@ -111,13 +111,12 @@ func (d *Directory) claimLogged(
 ) (time.Time, error) {
 	first := latest
 	if latest.Sequence > 1 {
-		_, err := d.options.Store.VisitIssuerRecords(ctx, latest.ID, maxRecordsRead, func(r *protocol.Issuer,
-			_ uint64) {
+		visit := func(r *protocol.Issuer, _ uint64) {
 			if r.Domain == domain && r.VerifiedAt.Equal(verifiedAt) {
 				first = r
 			}
-		})
-		if err != nil {
+		}
+		if _, err := d.options.Store.VisitIssuerRecords(ctx, latest.ID, maxRecordsRead, visit); err != nil {
 			return time.Time{}, err
 		}
 	}

@@ -82,7 +82,7 @@ type Keys interface {
 	Keys(ctx context.Context, domain string) (*discovery.Report, error)
 }
 
-// Log stores observations: that of package confirmation. It is called from several goroutines.
+// Log stores observations. Package confirmation provides one, which is called from several goroutines.
 type Log interface {
 	// AppendStatement adds an observation to the node's local log, and returns when it is durable.
 	AppendStatement(ctx context.Context, st protocol.Statement) (store.Appended, error)
