@@ -129,7 +129,7 @@ func TestEveryRowAndNoMore(t *testing.T) {
 		"api GET /claims 200 rival key claims",
 		"api GET /audit/events 403 rival key",
 		"configuration DELETE /issuers/{issuerId}/api-keys/{keyId} 200 org shop key " + spareID,
-		"api GET /events 401",
+		"api GET /events 401 org shop key ended-key",
 		"api GET /events 200 org shop acc",
 		"configuration PATCH /orgs/{orgId} 403 org acc",
 		"configuration PATCH /orgs/{orgId} 404 acc",

@@ -253,10 +253,11 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 	var webhook string
 
 	// These answers would need a person, a peer or a conflict. The node writes the same types.
-	const link, eventID = "link_0123456789abcdef", "claim_0123456789abcdef"
+	const link, eventID, runID = "link_0123456789abcdef", "claim_0123456789abcdef", "run_0123456789abcdef"
 	public.played = map[string]any{
-		"DELETE /links/" + link:                                               client.Ended{ID: link},
-		"GET /events/" + eventID:                                              client.PrivateEvent{ClaimID: eventID},
+		"DELETE /links/" + link:  client.Ended{ID: link},
+		"GET /events/" + eventID: client.PrivateEvent{ClaimID: eventID},
+		"POST /issuers/" + s.id + "/events/runs/" + runID + "/undo":           client.EventRun{ID: runID},
 		"GET /issuers/" + s.id + "/conflicts":                                 client.ConflictPage{},
 		"POST /issuers/" + s.id + "/attention/dismiss":                        client.Attention{},
 		"POST /issuers/" + s.id + "/key-requests/" + fingerprint + "/approve": client.TeamKey{Fingerprint: fingerprint},
@@ -292,6 +293,8 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 			return drain(c.AllClaims(ctx, client.ClaimQuery{Domain: s.domain, Limit: 1}))
 		}},
 		{"PrivateEvent", otherID, func(c C, _ O) error { return only(c.PrivateEvent(ctx, eventID)) }},
+		{"EventRuns", otherID, func(c C, _ O) error { return only(c.EventRuns(ctx, s.id)) }},
+		{"UndoEvents", otherID, func(c C, _ O) error { return only(c.UndoEvents(ctx, s.id, runID)) }},
 		{"Verify", otherID, func(c C, _ O) error { return only(c.Verify(ctx, claim.Raw(), client.VerifyOptions{})) }},
 		{"Receipt", "", func(c C, _ O) error { return only(c.Receipt(ctx, claim.ID())) }},
 		{"Receipt", otherID, func(c C, _ O) error { return only(c.Receipt(ctx, record)) }},

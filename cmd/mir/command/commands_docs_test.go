@@ -16,7 +16,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 )
 
-//go:generate go test -vet=off . -run TestCommandsPage -update-commands
+//go:generate go test -vet=off . -run TestCommandsPage|TestEveryFlagWithAnEmptyValue -update-commands
 
 var updateCommands = flag.Bool("update-commands", false, "write docs/reference/commands.md and docs/flags.txt")
 

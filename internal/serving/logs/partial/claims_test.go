@@ -76,6 +76,8 @@ type noPeers struct{ mirror.Registry }
 
 func (noPeers) Admitted() []peers.Peer { return nil }
 
+func (noPeers) NamedDomains() map[string]bool { return nil }
+
 // pair is a partial node that has mirrored the log of a peer with all claims.
 type pair struct {
 	*partial.Claims
