@@ -126,10 +126,12 @@ func (m *marking) sendEvents() {
 	const publish = ` | mir cluster publish $DOMAIN --dir "$CLUSTER" --record "$(cat)"` + "\n" +
 		`until mir issuer events show 2>&1 | grep 'published since' > /dev/null; do sleep 0.2; done`
 	const send = "mir events send zzexport.csv --api-key-file shop.key --columns user=zzcustomer,timestamp=zzpaid --type $DOMAIN:"
-	m.write("zzexport.csv", "zzcustomer,zzpaid,zzcolumn\nzzuser,2026-01-16T09:00:00Z,zzaddress\n", "secret.txt", strings.Repeat("zzsecret-", 8))
+	const export = "zzcustomer,zzpaid,zzcolumn\n%s,2026-01-16T09:00:00Z,zzaddress\n"
+	m.write("zzexport.csv", fmt.Sprintf(export, "zzstayinguser"), "secret.txt", strings.Repeat("zzsecret-", 8))
 	m.step(0, "mir issuer api-key new --label zzlabel --scope events --out shop.key", "")
 	m.step(0, "mir issuer events start --public"+publish, "")
 	m.step(0, send+"order.zzpublictype", "", "1 new")
+	m.write("zzexport.csv", fmt.Sprintf(export, "zzuser")) // whose erasure would take a public event with it
 	m.step(0, "mir issuer events start --private; "+send+"order.zzprivatetype", "", "1 new")
 
 	m.step(0, `mir issuer verify-domain zzsecond.test | mir cluster publish zzsecond.test --dir "$CLUSTER" --key .mir/issuer-key.pem --record "$(cat)"
