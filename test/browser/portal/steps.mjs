@@ -155,10 +155,14 @@ export function addRecords(domain, records) {
 /** Returns from the DNS provider's site to a page, which then looks for its records again. */
 export const comeBack = (page) => page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
 
-/** Names a domain, adds the records that the page then lacks, and waits until it has verified the domain. */
-export async function connectDomain(page, domain) {
+/**
+ * Names a domain, adds the records that the page then lacks, and waits until it has verified the domain.
+ * A shop that changes its domain is asked first.
+ */
+export async function connectDomain(page, domain, { asked = false } = {}) {
   await type(page, "Your domain", domain);
   await push(page, "Show the records");
+  if (asked) await push(page, "Yes, continue");
   await see(page, "Not found yet");
   addRecords(domain, await recordsMarked(page, "Not found yet"));
   await comeBack(page);
