@@ -102,19 +102,21 @@ func (s *Service) recordChoice(ctx context.Context, at place, chosen Visibility)
 }
 
 // KeepsPrivate reports whether the node signs an issuer's events for a domain, or has done so, and keeps
-// new ones private. An issuer can have a key for a domain that is not its own, so the key must have been
-// used or published.
+// new ones private.
 func (s *Service) KeepsPrivate(issuer, domain string) bool {
-	kept := s.stored(place{issuer, domain})
-	isPublished := func(k storedKey) bool { return !k.Seen.IsZero() }
-	return kept != nil && (kept.Used || slices.ContainsFunc(kept.Keys, isPublished)) &&
-		s.Visibility(issuer, domain) == Private
+	return s.stored(place{issuer, domain}) != nil && s.Visibility(issuer, domain) == Private
 }
 
-// AnyKeepsPrivate is [Service.KeepsPrivate] for any issuer.
+// AnyKeepsPrivate is [Service.KeepsPrivate] for any issuer. An issuer can have a key for a domain that is
+// not its own, so the key must have been used or published.
 func (s *Service) AnyKeepsPrivate(domain string) bool {
 	s.mu.RLock()
 	issuers := slices.Collect(maps.Keys(s.documents))
 	s.mu.RUnlock()
-	return slices.ContainsFunc(issuers, func(issuer string) bool { return s.KeepsPrivate(issuer, domain) })
+	isPublished := func(k storedKey) bool { return !k.Seen.IsZero() }
+	return slices.ContainsFunc(issuers, func(issuer string) bool {
+		kept := s.stored(place{issuer, domain})
+		return kept != nil && (kept.Used || slices.ContainsFunc(kept.Keys, isPublished)) &&
+			s.Visibility(issuer, domain) == Private
+	})
 }
