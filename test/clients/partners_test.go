@@ -50,7 +50,8 @@ func TestPartners(t *testing.T) {
 	if check := anna.must("POST", issuer+"/domain/check", nil); check["verified"] != true {
 		t.Fatalf("the domain is not verified: %v", check)
 	}
-	key := ben.must("POST", issuer+"/events/key", nil)["keys"].([]any)[0].(map[string]any)
+	public := map[string]string{"visibility": "public"}
+	key := ben.must("POST", issuer+"/events/key", public)["keys"].([]any)[0].(map[string]any)
 	bind.AddTXT(t, domain, key["name"].(string), key["value"].(string))
 
 	newKey := func(path string, body any) (apiKey, itsPath string) {

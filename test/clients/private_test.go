@@ -72,7 +72,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 		write("events.csv", list)
 		mir(want, "events", "send", "events.csv")
 	}
-	mir("warning: your events are public", "issuer", "events", "start", "--issuer", id)
+	mir("events are public", "issuer", "events", "start", "--public", "--issuer", id)
 	key := anna.must("GET", issuer+"/events/key", nil)["keys"].([]any)[0].(map[string]any)
 	bind.AddTXT(t, privateDomain, key["name"].(string), key["value"].(string))
 	beforeChoice := strings.TrimSpace(regexp.MustCompile(`(?m)^/.*`).FindString(mir("/", "backup", t.TempDir(), "--operator", c.Node(0).Operator)))
