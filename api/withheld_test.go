@@ -131,7 +131,7 @@ func TestAWithheldTextLeavesEveryAnswer(t *testing.T) {
 			news, hash := f.publisher(t, "News"), file("photo")
 			(&seller{news, "news.example"}).verifies(t, "news.example")
 			id := news.says(t, "ISSUED_BY", hash, abuse)
-			expect(t, news.send(t, "PATCH", "/assertions/"+id, `{"originalFilename":"`+abuse+`.jpg"}`), 200, abuse)
+			expect(t, news.send(t, "PATCH", "/assertions/"+id, `{"displayName":"`+abuse+`.jpg"}`), 200, abuse)
 			code := news.payload("", hash, "algorithm", "io.iscc.v0", "value", imageCode)
 			delete(code, "type")
 			expect(t, news.post(t, "/assertions/"+id+"/content-code", encoded(news.signed(code))), 200, abuse)

@@ -63,7 +63,7 @@ type RelatedAssertion struct {
 	Grade    Grade  `json:"grade,omitzero"`
 	Distance int    `json:"distance,omitzero"`
 	Detail   string `json:"detail,omitzero"`
-	// Title is the display name of an element of FileStatus.Claimed.
+	// Title is the title of an element of FileStatus.Claimed, or else the caller's own name for its file.
 	Title string `json:"title,omitzero"`
 	// Newcomer means that Domain has been verified for less than 30 days, and that readers would
 	// see the issuer's claim first.

@@ -61,6 +61,8 @@ type Policy struct {
 	ClockSkewSeconds int          `json:"clockSkewSeconds"`
 	CoreTypes        []string     `json:"coreTypes"`
 	Issuers          IssuerPolicy `json:"issuers"`
+	// PrivateFileNames means that the node never publishes the file names that its issuers send.
+	PrivateFileNames bool `json:"privateFileNames"`
 }
 
 // IssuerPolicy is what a node asks of the issuers whose home it is.

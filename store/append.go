@@ -98,6 +98,7 @@ func (s *Store) AppendRecords(ctx context.Context, records []RecordToAppend, rul
 		if items[i], err = s.item(r.Record, r.Provenance); err != nil {
 			return nil, err
 		}
+		items[i].fileName = r.FileName
 	}
 	preconditions := slices.Contains(rules, CheckPreconditions)
 	appended, err := s.appendTogether(ctx, items, preconditions)
@@ -251,6 +252,7 @@ type item struct {
 	known     index.Lookup // finds the record if it is held
 	parsed    protocol.Record
 	relation  *relation // of assertions, revocations and edits; nil for others
+	fileName  *FileName // nil for none
 }
 
 // item prepares a verified record, in the caller's goroutine: all callers wait for the committer.

@@ -354,3 +354,31 @@ func TestAppendedRecordsAreAllOrNone(t *testing.T) {
 		t.Errorf("appending gives %+v, want one new record and two duplicates of it, with a receipt", again)
 	}
 }
+
+func TestAFileNameIsWrittenWithItsRecordAndSurvivesARestart(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir, withLog(store.Options{}))
+	assertion := assertionKey{}.assertion(t)
+	name := store.FileName{Issuer: assertion.Payload.IssuerID, Artifact: assertion.Payload.Artifact, Name: "a.jpg"}
+	wantName := func(want string) {
+		t.Helper()
+		if got, err := s.FileName(t.Context(), name.Issuer, name.Artifact); got != want || err != nil {
+			t.Errorf("FileName() = %q, %v, want %q", got, err, want)
+		}
+	}
+	wantName("")
+	if _, err := s.AppendRecords(t.Context(), []store.RecordToAppend{{Record: assertion, FileName: &name}}); err != nil {
+		t.Fatal(err)
+	}
+	wantName("a.jpg")
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	s = open(t, dir, withLog(store.Options{}))
+	wantName("a.jpg")
+	name.Name = ""
+	if err := s.PutFileName(t.Context(), name); err != nil {
+		t.Fatal(err)
+	}
+	wantName("")
+}

@@ -169,6 +169,11 @@ func (t *transaction) handle(r *request, a *answer) error {
 		if err := t.append(&r.items[i], &a.appended[i]); err != nil {
 			return err
 		}
+		if name := r.items[i].fileName; name != nil && a.appended[i].Err == nil {
+			if err := t.putFileName(name); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

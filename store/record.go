@@ -38,6 +38,7 @@ type ClaimToAppend struct {
 type RecordToAppend struct {
 	Record     protocol.Record
 	Provenance Provenance
+	FileName   *FileName // is stored in the record's transaction; nil for none
 }
 
 // Appended is the answer for one claim or record.

@@ -43,6 +43,9 @@ var (
 	StateBucket = []byte("state")
 	// notes: hash in an assertion's ID → this node's own note on it.
 	NotesBucket = []byte("notes")
+	// file names: an issuer's ID, a file's SHA-256 → the issuer's name for the file. The first name
+	// creates the bucket, so a store may lack it.
+	FileNamesBucket = []byte("file names")
 
 	identityKey   = []byte("identity")   // 16 random bytes, kept secret: see indexkey.Hasher
 	ErasedKey     = []byte("erased")     // number of erased records

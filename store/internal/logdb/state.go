@@ -44,7 +44,7 @@ func spaces(tx kv.Tx) (names [][]byte) {
 // Space is what can be read of a space of the state.
 type Space struct {
 	Name    string
-	outside bool // it is the bucket of notes or of tombstones, which have the form of a space
+	outside bool // it is the bucket of notes, file names or tombstones, which have the form of a space
 	Values  map[string][]byte
 	Damaged bool // the file differs from Values
 	Lacking bool // some values could not be corrected
@@ -115,9 +115,11 @@ func (s *Space) add(key, stored []byte, sealed bool) {
 	s.Values[string(key)] = bytes.Clone(value)
 }
 
-// IsNotes reports whether this is the bucket of notes. Nothing depends on a note, so a start deletes one
-// that it cannot correct.
-func (s *Space) IsNotes() bool { return s.outside && s.Name == string(NotesBucket) }
+// IsNotes reports whether this is the bucket of notes or that of file names. Nothing depends on their
+// values, so a start deletes one that it cannot correct.
+func (s *Space) IsNotes() bool {
+	return s.outside && (s.Name == string(NotesBucket) || s.Name == string(FileNamesBucket))
+}
 
 // Err wraps ErrState if the space lacks a value that the node needs.
 func (s *Space) Err() error {
@@ -150,8 +152,8 @@ func (l *File) DamagedSpaces(tx kv.Tx) (damaged []Space, _ error) {
 			damaged = append(damaged, space)
 		}
 	}
-	for _, name := range [][]byte{TombstonesBucket, NotesBucket} {
-		if dbfile.Version(tx) >= sealedVersion && !allSealed(tx, name) {
+	for _, name := range [][]byte{TombstonesBucket, NotesBucket, FileNamesBucket} {
+		if dbfile.Version(tx) >= sealedVersion && tx.Bucket(name) != nil && !allSealed(tx, name) {
 			damaged = append(damaged, readSpace(tx, Space{Name: string(name), outside: true}))
 		}
 	}

@@ -86,7 +86,7 @@ func (s *scrub) state(context.Context) error {
 			return err
 		}
 		if space.IsNotes() && space.Lacking {
-			s.harmless("an issuer's note on an assertion is damaged, and the next start deletes it")
+			s.harmless("an issuer's note or file name is damaged, and the next start deletes it")
 			continue
 		}
 		s.harmless("the state %q has damage that the next start repairs", space.Name)

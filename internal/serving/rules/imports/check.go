@@ -6,6 +6,7 @@ package imports
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"slices"
@@ -40,10 +41,16 @@ type Issuers interface {
 	Issuer(ctx context.Context, id string) (*issuers.State, error)
 }
 
+// Names finds an issuer's private name for a file, as package store does.
+type Names interface {
+	FileName(ctx context.Context, issuer string, artifact [32]byte) (string, error)
+}
+
 // Checker answers POST /assertions/check. It is safe for concurrent use.
 type Checker struct {
 	Lookups Lookups
 	Codes   Codes
+	Names   Names
 	Issuers Issuers // if it is nil, no domain is called a newcomer
 }
 
@@ -90,7 +97,24 @@ func (c *Checker) Check(
 		s.wantsClaimed = true
 		_, err = s.readPage(c.Lookups.AppendAlikeForClaim(ctx, nil, file.Codes, "", own, ""))
 	}
+	if err == nil {
+		err = c.nameUntitled(ctx, caller.Issuer, s.Claimed)
+	}
 	return s.FileStatus, err
+}
+
+// nameUntitled gives the claims without a title the issuer's own names for their files.
+func (c *Checker) nameUntitled(ctx context.Context, issuer string, claims []client.RelatedAssertion) error {
+	for i := range claims {
+		hash, err := hex.DecodeString(claims[i].Similar)
+		if claims[i].Title != "" || err != nil || len(hash) != sha256.Size {
+			continue
+		}
+		if claims[i].Title, err = c.Names.FileName(ctx, issuer, [32]byte(hash)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // published returns the names of the codes that an issuer has published for its assertion about a file.

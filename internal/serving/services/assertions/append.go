@@ -11,15 +11,16 @@ import (
 	"mirnode/verifier"
 )
 
-// append stores the note, appends an issuer's records in one transaction, and returns the assertion
-// as it is then. The receipt is that of the last record. The caller holds the lock of the artifact.
+// append appends an issuer's records in one transaction, and returns the assertion as it is then.
+// The private values are those of a new assertion. The receipt is that of the last record. The caller
+// holds the lock of the artifact.
 //
 // A write that has begun is finished even if the client cancels. Until the store has answered, the
 // result that the next write must be checked against is unknown, so neither the lock nor the
 // issuer's record may be released. The store always answers, after the time that its queue and the
 // disk take. It also checks itself that the preconditions of each record still hold.
 func (s *Service) append(
-	ctx context.Context, issuerID string, id [32]byte, note string, records ...protocol.Record,
+	ctx context.Context, issuerID string, id [32]byte, kept private, records ...protocol.Record,
 ) (*Written, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -36,9 +37,12 @@ func (s *Service) append(
 			return nil, err
 		}
 		batch[i].Record = record
+		if of, ok := record.(*protocol.Assertion); ok && kept.fileName != "" {
+			batch[i].FileName = &store.FileName{Issuer: issuerID, Artifact: of.Payload.Artifact, Name: kept.fileName}
+		}
 	}
-	if note != "" {
-		if err := s.store.PutNote(ctx, id, note); err != nil {
+	if kept.note != "" {
+		if err := s.store.PutNote(ctx, id, kept.note); err != nil {
 			return nil, err
 		}
 	}

@@ -44,7 +44,7 @@ func parseAttached(payload []byte) (*attached, error) {
 // checkData tells a signer about malformed data under a name that this version knows. Mirrors do not
 // check it, so that all versions accept the same records.
 func (a *attached) checkData() error {
-	const hint = "`mir assertion match FILE --no-filename --detail-code` makes and publishes one"
+	const hint = "`mir assertion match FILE --detail-code` makes and publishes one"
 	var err error
 	member := "data"
 	switch {
@@ -121,7 +121,7 @@ func (s *Service) attach(
 		return nil, invalid("supersede the assertion, and add the code to its successor",
 			"the assertion already has %d %ss", len(held), a.noun())
 	}
-	return s.append(ctx, issuer.ID, id, "", record)
+	return s.append(ctx, issuer.ID, id, private{}, record)
 }
 
 // DetailRule returns the rule for the detail codes and the attachments in other nodes' logs. Only the

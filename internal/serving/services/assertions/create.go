@@ -18,7 +18,7 @@ const MaxNote = 500
 // Submission is an assertion as its issuer sends it.
 type Submission struct {
 	Signed
-	Metadata protocol.AssertionMetadata // unsigned and public; can be edited later
+	Metadata protocol.AssertionMetadata // unsigned, and public except for the file's name
 	Note     string                     // at most MaxNote characters, only for the issuer's own team
 }
 
@@ -37,8 +37,9 @@ type Written struct {
 }
 
 type draft struct {
-	Submission
-	payload *protocol.AssertionPayload
+	Submission // its metadata are public
+	payload    *protocol.AssertionPayload
+	private    private
 }
 
 func readSubmission(in Submission) (*draft, error) {
@@ -63,7 +64,8 @@ func readSubmission(in Submission) (*draft, error) {
 		return nil, invalid("sign the payload with one of the issuer's keys, and send the signature in base64",
 			"signature is missing")
 	}
-	return &draft{in, payload}, checkNote(in.Note)
+	kept := private{note: in.Note, fileName: takeName(&in.Metadata)}
+	return &draft{in, payload, kept}, checkNote(in.Note)
 }
 
 func checkMetadata(m *protocol.AssertionMetadata) error {
@@ -114,7 +116,7 @@ func (s *Service) Create(ctx context.Context, caller hosted.Caller, in Submissio
 	if err := s.checkActiveAndLimits(ctx, d.payload, nil); err != nil {
 		return nil, err
 	}
-	return s.append(ctx, issuer.ID, record.IDHash(), d.Note, record)
+	return s.append(ctx, issuer.ID, record.IDHash(), d.private, record)
 }
 
 // explainLate adds to a refusal for its time that the payload was accepted before. The client may

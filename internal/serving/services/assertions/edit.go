@@ -12,14 +12,14 @@ import (
 // note can be changed without limit.
 const MaxEdits = 100
 
-// Edit changes an assertion's unsigned metadata and its note. The changed metadata become a record
-// that this node signs; the note is stored here only. Nothing is written if nothing changes. A
-// revoked assertion can be edited too. Errors are those of Create.
+// Edit changes an assertion's unsigned metadata, its note and the name of its file. The changed
+// metadata become a record that this node signs; the note and the name are stored here only. Nothing is
+// written if nothing changes. A revoked assertion can be edited too. Errors are those of Create.
 func (s *Service) Edit(ctx context.Context, caller hosted.Caller, id [32]byte, patch Patch) (*Written, error) {
 	if err := checkNote(patch.Note.Value); err != nil {
 		return nil, err
 	}
-	if err := checkMetadata(patch.apply(nil)); err != nil {
+	if err := checkMetadata(patch.values()); err != nil {
 		return nil, err
 	}
 	_, state, err := s.authorizeFor(ctx, caller, id, caller.Issuer, hosted.ActionEdit)
@@ -38,16 +38,17 @@ func (s *Service) Edit(ctx context.Context, caller hosted.Caller, id [32]byte, p
 	if err != nil {
 		return nil, err
 	}
-	if patch.Note.Set {
-		ctx = context.WithoutCancel(ctx) // as in append, a write that has begun is finished
-		if err := s.store.PutNote(ctx, id, patch.Note.Value); err != nil {
-			return nil, err
-		}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	ctx = context.WithoutCancel(ctx) // as in append, a write that has begun is finished
+	if err := s.editPrivate(ctx, state, caller.Issuer, &patch); err != nil {
+		return nil, err
 	}
 	if edit == nil {
 		return &Written{State: *state}, nil
 	}
-	return s.append(ctx, caller.Issuer, id, "", edit)
+	return s.append(ctx, caller.Issuer, id, private{}, edit)
 }
 
 // checkContextUnsigned refuses an unsigned context if the payload has a signed one: readers only
@@ -88,7 +89,7 @@ func (s *Service) edited(state *store.AssertionState, issuerID string, patch *Pa
 			return nil, err
 		}
 	}
-	after := patch.apply(before)
+	after := patch.apply(*before)
 	if string(before.Canonical()) == string(after.Canonical()) {
 		return nil, nil
 	}

@@ -54,7 +54,7 @@ func TestEdit(t *testing.T) {
 			`{"artifactByteSize":0,"artifactMimeType":"image/png","displayName":"new","tags":["c"]}`, "changed", true},
 		{"everything gone",
 			`{"tags":null,"artifactByteSize":null,"artifactMimeType":null,"displayName":null,"originalFilename":null,"note":null}`, `null`, "", true},
-		{"and back", `{"originalFilename":"x.png"}`, `{"originalFilename":"x.png"}`, "", true},
+		{"and back", `{"displayName":"x"}`, `{"displayName":"x"}`, "", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			written := edit(c.patch)

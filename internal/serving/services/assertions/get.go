@@ -13,8 +13,8 @@ import (
 
 // AppendGet appends one assertion with its proof: the records, and their receipts from the home's
 // log. Anybody who has the home's key can check it offline (package proof). If the caller is the
-// issuer and this node is its home, the answer has the note. For an unknown assertion the error is
-// a refusal, and for a withheld one a *withholding.Error.
+// issuer and this node is its home, the answer has the note and the file's name. For an unknown
+// assertion the error is a refusal, and for a withheld one a *withholding.Error.
 func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error) {
 	state, err := s.known(ctx, id)
 	if err != nil {
@@ -30,11 +30,12 @@ func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller
 	}
 	b = appendProof(append(b, `,"proof":`...), &proof)
 	if caller != nil && caller.Issuer == string(state.Issuer) {
-		note, err := s.store.Note(ctx, id)
+		kept, err := s.privateOf(ctx, id, state.Artifact, caller.Issuer, caller)
 		if err != nil {
 			return dst, err
 		}
-		b = appendTextOrNull(append(b, `,"note":`...), note)
+		b = appendTextOrNull(append(b, `,"note":`...), kept.note)
+		b = appendTextOrNull(append(b, `,"originalFilename":`...), kept.fileName)
 	}
 	return append(b, '}'), nil
 }

@@ -15,7 +15,8 @@ const MaxListed = 200
 // AppendList appends a page of an issuer's assertions, newest first, including revoked ones. It has
 // at most limit (1 to MaxListed) of them. The cursor is empty for the first page, and then the
 // nextCursor of the previous page. If the caller is the issuer and this node is its home, each has
-// its note. An unknown issuer, an invalid limit and a cursor of another list are refusals.
+// its note and its file's name. An unknown issuer, an invalid limit and a cursor of another list are
+// refusals.
 func (s *Service) AppendList(
 	ctx context.Context, dst []byte, issuerID string, limit int, cursor string, caller *hosted.Caller,
 ) ([]byte, error) {
@@ -34,9 +35,12 @@ func (s *Service) AppendList(
 		if b, err = s.appendPieces(ctx, b, p, p.pieces[i:i+1]); err != nil {
 			return dst, err
 		}
-		if b, err = s.appendNote(ctx, b, p.pieces[i].id, string(p.issuerID(&p.pieces[i])), caller); err != nil {
+		at := &p.pieces[i]
+		kept, err := s.privateOf(ctx, at.id, at.artifact, string(p.issuerID(at)), caller)
+		if err != nil {
 			return dst, err
 		}
+		b = kept.appendTo(b)
 	}
 	blocks, err := s.blocks.OfIssuer(ctx, issuerID)
 	b = appendTextOrNull(append(b, `],"nextCursor":`...), next)
@@ -67,24 +71,4 @@ func (s *Service) findListed(
 			"the cursor does not belong to this list")
 	}
 	return next, err
-}
-
-// noteFor returns an assertion's note if the caller is its issuer, and "" for everybody else.
-func (s *Service) noteFor(ctx context.Context, id [32]byte, issuerID string, caller *hosted.Caller) (string, error) {
-	if caller == nil || caller.Issuer != issuerID {
-		return "", nil
-	}
-	return s.store.Note(ctx, id)
-}
-
-// appendNote adds the note to the assertion at the end of b, if the caller is the issuer.
-func (s *Service) appendNote(
-	ctx context.Context, b []byte, id [32]byte, issuerID string, caller *hosted.Caller,
-) ([]byte, error) {
-	note, err := s.noteFor(ctx, id, issuerID, caller)
-	if err != nil || note == "" {
-		return b, err
-	}
-	b = strictjson.AppendString(append(b[:len(b)-1], `,"note":`...), note)
-	return append(b, '}'), nil
 }

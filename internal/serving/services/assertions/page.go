@@ -45,7 +45,7 @@ type page struct {
 // [issuerEnd:keyEnd], which ends with the key's fingerprint (from key on), then the anchor, which
 // depends on the issuer, and [keyEnd:end].
 type piece struct {
-	id                                         [32]byte
+	id, artifact                               [32]byte
 	seq                                        uint64 // in the store
 	active                                     bool
 	ingestedAt                                 time.Time           // by the home
@@ -131,6 +131,7 @@ func (p *page) add(a *store.AssertionState) {
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
 		ending: endingSignature(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(), believedAt: a.BelievedAt,
 		seenAt: a.IngestedAt, loggedAt: a.LoggedAt, entry: a.HomePosition, disputes: disputedBy(a),
+		artifact: a.Artifact,
 	}
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
 	b = append(b, `,"type":"`...)

@@ -129,19 +129,31 @@ func (p *Patch) takeSize(v strictjson.Value, null bool) error {
 	return nil
 }
 
-// apply returns the metadata after the edit. before may be nil.
-func (p *Patch) apply(before *protocol.AssertionMetadata) *protocol.AssertionMetadata {
-	after := protocol.AssertionMetadata{}
-	if before != nil {
-		after = *before
+// values returns the metadata that the edit sets, with the file's name.
+func (p *Patch) values() *protocol.AssertionMetadata {
+	return &protocol.AssertionMetadata{
+		DisplayName: p.DisplayName.Value, OriginalFilename: p.OriginalFilename.Value,
+		ArtifactMimeType: p.ArtifactMimeType.Value, ArtifactByteSize: p.ArtifactByteSize.Value,
+		Context: p.Context.Value, Tags: p.Tags.Value,
 	}
-	change(&after.DisplayName, p.DisplayName)
-	change(&after.OriginalFilename, p.OriginalFilename)
-	change(&after.ArtifactMimeType, p.ArtifactMimeType)
-	change(&after.Context, p.Context)
-	change(&after.ArtifactByteSize, p.ArtifactByteSize)
-	change(&after.Tags, p.Tags)
-	return &after
+}
+
+// apply returns the public metadata after the edit. An edit of the file's name removes a name that is
+// public, and ignores a title that only repeats the new name.
+func (p *Patch) apply(public protocol.AssertionMetadata) *protocol.AssertionMetadata {
+	if p.OriginalFilename.Set {
+		takeName(&public)
+	}
+	sent := p.values()
+	takeName(sent)
+	if sent.DisplayName == p.DisplayName.Value {
+		change(&public.DisplayName, p.DisplayName)
+	}
+	change(&public.ArtifactMimeType, p.ArtifactMimeType)
+	change(&public.Context, p.Context)
+	change(&public.ArtifactByteSize, p.ArtifactByteSize)
+	change(&public.Tags, p.Tags)
+	return &public
 }
 
 func change[T any](to *T, c Change[T]) {

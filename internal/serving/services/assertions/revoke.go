@@ -52,7 +52,7 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 	if err != nil {
 		return nil, err
 	}
-	return s.append(ctx, issuer.ID, id, "", ending)
+	return s.append(ctx, issuer.ID, id, private{}, ending)
 }
 
 // readRevocation parses a revocation, and checks that it is for this assertion and this call.
@@ -265,5 +265,5 @@ func (s *Service) replace(
 	if err != nil {
 		return nil, err
 	}
-	return s.append(ctx, d.payload.IssuerID, record.IDHash(), d.Note, ending, record)
+	return s.append(ctx, d.payload.IssuerID, record.IDHash(), d.private, ending, record)
 }

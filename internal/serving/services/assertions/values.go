@@ -98,9 +98,11 @@ func (s *Service) List(
 		return nil, err
 	}
 	for i := range assertions {
-		if assertions[i].Note, err = s.noteFor(ctx, p.pieces[i].id, assertions[i].Issuer.ID, caller); err != nil {
+		kept, err := s.privateOf(ctx, p.pieces[i].id, p.pieces[i].artifact, assertions[i].Issuer.ID, caller)
+		if err != nil {
 			return nil, err
 		}
+		assertions[i].Note, assertions[i].OriginalFilename = kept.note, kept.fileName
 	}
 	blocks, err := s.blocks.OfIssuer(ctx, issuerID)
 	return &client.AssertionPage{IssuerID: issuerID, Assertions: assertions, NextCursor: next, Blocked: blocks}, err
@@ -108,8 +110,8 @@ func (s *Service) List(
 
 // Proven is an assertion with the records and receipts that prove it.
 type Proven struct {
-	Assertion client.Assertion // with its note, if the caller is the issuer
-	JSON      json.RawMessage  // the assertion as answers have it, without the note
+	Assertion client.Assertion // with its note and its file's name, if the caller is the issuer
+	JSON      json.RawMessage  // the assertion as answers have it, without those two
 	Proof     client.Proof
 }
 
@@ -136,7 +138,8 @@ func (s *Service) Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (
 	} else if proven.Proof, err = s.proofOf(ctx, state); err != nil {
 		return nil, err
 	}
-	proven.Assertion.Note, err = s.noteFor(ctx, id, string(state.Issuer), caller)
+	kept, err := s.privateOf(ctx, id, state.Artifact, string(state.Issuer), caller)
+	proven.Assertion.Note, proven.Assertion.OriginalFilename = kept.note, kept.fileName
 	return proven, err
 }
 

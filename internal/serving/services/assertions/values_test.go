@@ -49,7 +49,7 @@ func (h *testHome) compareValues(artifact [32]byte) {
 			must(t, err)
 			text := answer(s.AppendGet(ctx, nil, id, caller))
 			want := decode[client.ProvenAssertion](t, text)
-			want.Assertion.Note = want.Note
+			want.Assertion.Note, want.Assertion.OriginalFilename = want.Note, want.OriginalFilename
 			same(proven.Assertion, want.Assertion)
 			same(proven.Proof, want.Proof)
 			same(proven.JSON, decode[struct{ Assertion json.RawMessage }](t, text).Assertion)
