@@ -39,6 +39,7 @@ func TestArchives(t *testing.T) {
 		{"letterhead", testLetterhead}, {"choice", testOnlyOurPictures}, {"nightly", testNightlyRuns},
 		{"dates", testDates}, {"share", testSharedFolder}, {"review", testFirstRunAsks},
 		{"jobs", testParallelJobs}, {"repeat", testRepeatNamesMissingCodes}, {"unmarked", testUnmarkedUTF16},
+		{"edits", testEditedFiles}, {"replaced", testReplacedPicture}, {"undo", testDryUndo},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}

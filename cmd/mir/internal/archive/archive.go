@@ -6,7 +6,8 @@
 //  1. A source finds the files (folder.go, site.go), and which of them are sizes of one picture
 //     (sidecar.go, pictures.go). Unchanged files are neither read nor downloaded again (cache.go).
 //  2. The others are hashed, each picture is chosen by all its credits (whose.go), and the home node says
-//     which files are signed already (prepare.go).
+//     which files are signed already (prepare.go). A file that needs a write is read again, unless this
+//     run has read it (unchanged.go).
 //  3. The codes that are needed are computed, on all cores (codes.go).
 //  4. The home compares the codes with the issuer's denials and with other domains' claims (sign.go).
 //  5. The IDs of the new assertions are synced to the run's list (journal.go). After a crash, that list
@@ -110,9 +111,11 @@ type file struct {
 	picture *picture // never nil, even for a file that is no picture
 	warning string   // what the issuer should know if the file is signed
 
-	key    string // in the cache
-	cached entry
-	dirty  bool // cached differs from the cache
+	key      string // in the cache
+	cached   entry
+	dirty    bool   // cached differs from the cache
+	current  bool   // this run has read the file, or the site has told it that the file is unchanged
+	outdated *Facts // what the cache had under another stamp, or nil
 
 	path     string                      // where it can be read; "" if it has not been downloaded
 	bytes    int64                       // how many have to be read
@@ -135,6 +138,7 @@ type run struct {
 	cores    chan struct{}   // has a value for each file that is being read or coded
 	listed   map[string]bool // the hashes about which a dry run would publish something
 	approved map[string]bool // those of them that a person has agreed to, or nil if nobody was asked
+	isTrial  bool            // it is a dry run that decides what the real run may publish
 
 	recordingsMentioned sync.Once
 	genuineSuggested    sync.Once

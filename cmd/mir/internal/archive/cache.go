@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"mirnode/cmd/mir/internal/cli"
@@ -28,7 +29,8 @@ type cache struct {
 
 // entry is what the cache has about a file, a page or a sitemap.
 type entry struct {
-	// Version is a local file's size and time, or the version that a sitemap or a feed gave for a page.
+	Stamp Stamp `json:"stamp,omitzero"` // of a local file
+	// Version is the version that a sitemap or a feed gave for a page.
 	Version string `json:"version,omitzero"`
 	// ETag and LastModified are the site's validators, and Fetched is the date of the request in UTC.
 	ETag         string `json:"etag,omitzero"`
@@ -58,7 +60,7 @@ func heldKey(hash string) string { return "held " + hash }
 func openCache(folder string) (*cache, error) {
 	c := &cache{path: filepath.Join(folder, "imports.db"), downloads: filepath.Join(folder, "downloads")}
 	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return nil, cli.Rejected(err)
+		return nil, cli.Misuse(err)
 	}
 	db, err := kv.OpenBolt(c.path, time.Second)
 	if _, damaged := errors.AsType[*kv.CorruptError](err); damaged && os.Remove(c.path) == nil {
@@ -80,8 +82,11 @@ func openCache(folder string) (*cache, error) {
 func (c *cache) close() error { return errors.Join(os.RemoveAll(c.downloads), c.db.Close()) }
 
 func (c *cache) explain(err error) error {
-	return cli.Rejected(cli.WithHint(fmt.Sprintf("the cache %s cannot be used: %v", c.path, err),
-		"If it is damaged, delete it. The next run then reads all files again, and signs nothing twice."))
+	hint := "If it is damaged, delete it. The next run then reads all files again, and signs nothing twice."
+	if errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EROFS) {
+		hint = "A run keeps its list and its receipts in " + filepath.Dir(c.path) + ", so make that folder writable."
+	}
+	return cli.Misuse(cli.WithHint(fmt.Sprintf("the cache %s cannot be used: %v", c.path, err), hint))
 }
 
 // get returns the entry for a key. One that is missing or cannot be read is empty.

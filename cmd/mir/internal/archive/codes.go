@@ -77,7 +77,7 @@ func (r *run) code(ctx context.Context, f *file) error {
 	if hasWarned && r.DryRun {
 		f.dirty = false // so that the real run gives the same warning
 	}
-	return f.checkUnchanged()
+	return r.checkUnchanged(f)
 }
 
 // prepareSearch computes the codes by which the home compares a file with similar ones.

@@ -40,7 +40,7 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 		return claim.Detail != "" && len(shownOf(matchesOf(protocol.IssuedBy, picture, claim))) == 0
 	})
 	if len(s.Denied) == 0 {
-		return f.checkUnchanged()
+		return r.checkUnchanged(f)
 	}
 	denials := matchesOf(protocol.NotIssuedBy, picture, s.Denied...)
 	shown := shownOf(slices.Concat(denials, matchesOf(protocol.IssuedBy, picture, s.Claimed...)))
@@ -74,7 +74,7 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 	default:
 		s.Opposite = &client.RelatedAssertion{ID: shown[i].Assertion.ID, Similar: shown[i].File}
 	}
-	return f.checkUnchanged()
+	return r.checkUnchanged(f)
 }
 
 // pictureToCompare decodes a file, or returns nil if no objection to it has a detail code.

@@ -28,6 +28,7 @@ func (s *site) download(ctx context.Context, f *file, accept string) error {
 	}
 	save := func(answer *http.Response, _ *url.URL) error {
 		if answer.StatusCode == http.StatusNotModified && f.cached.Facts != nil {
+			f.current = true
 			return nil
 		}
 		if err := os.MkdirAll(s.cache.downloads, 0o700); err != nil {

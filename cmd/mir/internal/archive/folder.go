@@ -66,7 +66,7 @@ func (r *run) folderSource(name string) (source, error) {
 			go w.count(ctx, r.report)
 		}
 		return w.walk(ctx, r.report.add, func(name, path string) error {
-			info, err := os.Stat(path)
+			stamp, err := StampOf(path)
 			if err != nil {
 				r.report.add(failure(name, err))
 				return nil
@@ -76,32 +76,15 @@ func (r *run) folderSource(name string) (source, error) {
 				r.report.add(failure(name, errors.New("its sidecar cannot be read: "+failure(name, err).Reason)))
 				return nil
 			}
-			if version := versionOf(info); f.cached.Version != version || f.cached.Facts == nil {
-				f.cached, f.bytes = entry{Version: version}, info.Size()
+			if f.cached.Stamp != stamp || f.cached.Facts == nil {
+				f.outdated = f.cached.Facts
+				f.cached = entry{Stamp: stamp}
+				f.bytes = stamp.Size
 			}
 			return found(f)
 		})
 	}, nil
 }
-
-// versionOf returns a text that changes when a file does.
-func versionOf(info fs.FileInfo) string {
-	return fmt.Sprintf("%d %d", info.Size(), info.ModTime().UnixNano())
-}
-
-// checkUnchanged returns an error if a local file has been written to since it was found.
-func (f *file) checkUnchanged() error {
-	if f.download != nil {
-		return nil
-	}
-	info, err := os.Stat(f.path)
-	if err == nil && versionOf(info) != f.cached.Version {
-		return errChanged
-	}
-	return err
-}
-
-var errChanged = errors.New("it changed while it was being read, so the next run will try again")
 
 // walker finds the chosen files under one argument.
 type walker struct {

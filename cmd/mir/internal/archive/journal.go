@@ -121,7 +121,7 @@ func (j *journal) flushReceipts() error {
 		_, err = packed.WriteTo(j.receipts)
 	}
 	if err != nil {
-		return cli.Rejected(fmt.Errorf("the receipts cannot be saved: %w", err))
+		return cli.Misuse(fmt.Errorf("the receipts cannot be saved: %w", err))
 	}
 	return nil
 }

@@ -43,6 +43,9 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 		return err
 	}
 	r.onAllCores(ctx, files, r.code)
+	if !r.DryRun || r.isTrial {
+		r.onAllCores(ctx, files, r.confirm)
+	}
 	return ctx.Err()
 }
 
@@ -80,8 +83,13 @@ func (r *run) read(_ context.Context, f *file) error {
 	}
 	facts.Credits = readCredits(f.path, facts.Type)
 	facts.Icon = f.download != nil && isIcon(f.path)
+	if f.outdated != nil && f.outdated.Hash == facts.Hash { // only its stamp has changed
+		facts.Asked = f.outdated.Asked
+		facts.Made = f.outdated.Made
+	}
 	f.cached.Facts, f.dirty = facts, true
-	return f.checkUnchanged()
+	f.current = true
+	return r.checkUnchanged(f)
 }
 
 // baseName returns the name that a file's assertion shows.
@@ -109,26 +117,6 @@ func (r *run) choose(f *file) {
 	case f.picture.incomplete && len(r.ExcludeCredit) > 0 && len(f.picture.named()) == 0:
 		r.settle(f, leftOut, "has to wait for another size of its picture, which may have the credit")
 	}
-}
-
-// fetchAgain downloads a file that an earlier run has read without computing the codes that it needs now.
-func (r *run) fetchAgain(ctx context.Context, f *file) error {
-	if f.path != "" {
-		return nil
-	}
-	known := f.cached.Facts
-	f.cached = entry{}
-	if err := f.download(ctx); err != nil {
-		return err
-	}
-	if err := r.read(ctx, f); err != nil {
-		return err
-	}
-	if f.cached.Facts.Hash != known.Hash {
-		return errChanged
-	}
-	f.cached.Facts = known
-	return nil
 }
 
 // settle reports what has become of a file.

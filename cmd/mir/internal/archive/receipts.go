@@ -25,7 +25,7 @@ import (
 func (r *run) recoverReceipts() error {
 	entries, err := os.ReadDir(filepath.Join(r.Folder, runsFolder))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return cli.Rejected(err)
+		return cli.Misuse(err)
 	}
 	for _, e := range entries {
 		name, interrupted := strings.CutSuffix(e.Name(), unfinishedSuffix+r.Issuer)
@@ -37,7 +37,7 @@ func (r *run) recoverReceipts() error {
 		if _, explained := errors.AsType[*cli.Exit](err); explained {
 			return err
 		} else if err != nil {
-			return cli.Rejected(fmt.Errorf("the receipts of the interrupted run %s cannot be saved: %w", name, err))
+			return cli.Misuse(fmt.Errorf("the receipts of the interrupted run %s cannot be saved: %w", name, err))
 		}
 		if fetched > 0 {
 			r.report.note("Saved %s of the interrupted run %s.", amount.Count(fetched, "missing receipt"), name)

@@ -105,6 +105,7 @@ func (r *run) ask(args []string) error {
 	options := r.Options
 	options.DryRun = true
 	trial := newRun(r.cmd, options, r.cache)
+	trial.isTrial = true
 	trial.report = newReport(r.cmd, true)
 	trial.report.quiet = true
 	defer trial.report.stop()

@@ -96,7 +96,7 @@ func (n *neighbours) familiesIn(folder string) map[string][]string {
 
 func (n *neighbours) creditsOf(path string) []string {
 	cached := n.cache.get(path)
-	if info, err := os.Stat(path); err == nil && cached.Facts != nil && cached.Version == versionOf(info) {
+	if stamp, err := StampOf(path); err == nil && cached.Facts != nil && cached.Stamp == stamp {
 		return cached.Facts.Credits
 	}
 	return readCredits(path, pictureTypes[extensionOf(path)])

@@ -164,6 +164,9 @@ func (r *run) objection(s *client.FileStatus) string {
 func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
 	w := &write{file: f}
 	w.sign = func() (request writeRequest, err error) {
+		if err := r.checkUnchanged(f); err != nil {
+			return request, err
+		}
 		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.picture.article, f.cached.Facts)
 		return request, err
 	}
@@ -192,7 +195,7 @@ func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
 func (r *run) noteAssertions(writes []*write) error {
 	begins := r.journal.name == ""
 	if err := r.journal.add(writes); err != nil {
-		return cli.Rejected(fmt.Errorf("the run's list cannot be written, so nothing more is signed: %w", err))
+		return cli.Misuse(fmt.Errorf("the run's list cannot be written, so nothing more is signed: %w", err))
 	}
 	if begins {
 		r.report.note("This run is called %s.", r.journal.name)

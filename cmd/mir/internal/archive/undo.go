@@ -15,6 +15,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/protocol"
 )
 
 // lastRun stands for the latest run that signed anything.
@@ -35,7 +36,11 @@ func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryR
 	defer report.stop()
 	report.undoes = strings.TrimSuffix(filepath.Base(list.Name()), listSuffix)
 	u := &undoing{home: node, revoke: revoke, report: report}
-	var writes []*write
+	undo := u.send
+	if dryRun {
+		undo = u.foresee
+	}
+	var batch []outcome
 	lines := bufio.NewScanner(list)
 	for err == nil && lines.Scan() {
 		o, whole := parseListed(lines.Text())
@@ -43,16 +48,13 @@ func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryR
 			continue
 		}
 		o.Outcome = revoked
-		if dryRun {
-			report.add(o)
-			continue
-		}
-		if writes = append(writes, u.revocationWrite(o)); len(writes) == client.MaxHashes {
-			err, writes = node.send(writes, nil), nil
+		if batch = append(batch, o); len(batch) == client.MaxHashes {
+			err = undo(batch)
+			batch = nil
 		}
 	}
 	if err == nil {
-		err = cmp.Or(node.send(writes, nil), cli.JoinCleanup(nil, lines.Err()))
+		err = cmp.Or(undo(batch), cli.JoinCleanup(nil, lines.Err()))
 	}
 	if err == nil {
 		err = node.send(u.successors, nil)
@@ -66,6 +68,17 @@ type undoing struct {
 	revoke     Revoker
 	report     *report
 	successors []*write // for the assertions to which a later run has added a date
+
+	kind protocol.AssertionType // of the run's assertions, once a dry run has learned it
+}
+
+// send revokes assertions, and reports what has become of each.
+func (u *undoing) send(listed []outcome) error {
+	writes := make([]*write, len(listed))
+	for i, o := range listed {
+		writes[i] = u.revocationWrite(o)
+	}
+	return u.home.send(writes, nil)
 }
 
 // datedSuccessor returns the ID of the assertion with which a run has replaced this one, or "".

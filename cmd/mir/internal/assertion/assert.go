@@ -176,13 +176,18 @@ type flagText struct {
 	most       int
 }
 
-// checkLengths refuses texts that are too long. The protocol refuses them too, with all the rules
-// for a text instead of the one that is broken.
+// checkLengths refuses texts that are too long, or whose characters cannot be counted because they
+// are not UTF-8. The protocol refuses them too, with all the rules for a text instead of the one
+// that is broken.
 func checkLengths(tags []string, texts ...flagText) error {
 	for _, tag := range tags {
 		texts = append(texts, flagText{"tag", tag, protocol.MaxTag})
 	}
 	for _, t := range texts {
+		if !utf8.ValidString(t.text) {
+			return cli.WithHint("--"+t.flag+" is not valid UTF-8",
+				"Set your terminal to UTF-8, or convert the script or the text, as in: iconv -f LATIN1 -t UTF-8")
+		}
 		if n := utf8.RuneCountInString(t.text); n > t.most {
 			return cli.WithHint(fmt.Sprintf("--%s is too long: it has %d characters", t.flag, n),
 				fmt.Sprintf("Shorten it to %d.", t.most))

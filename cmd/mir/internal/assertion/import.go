@@ -232,6 +232,8 @@ func (s *importSigner) SignCode(record signing.Record, statement signing.Stateme
 
 // undoRun is `mir assertion revoke --run`.
 func (r *revoking) undoRun() error {
+	dryRun := r.flags.dryRun
+	r.flags.dryRun = false // even a dry run asks the home, and needs the API key for that
 	signer, err := newAssertionSigner(r.cmd, &r.flags)
 	if err != nil {
 		return err
@@ -240,5 +242,5 @@ func (r *revoking) undoRun() error {
 	if _, err := revoke(protocol.AssertionID([32]byte{})); err != nil { // a wrong reason is reported once
 		return err
 	}
-	return archive.Undo(r.cmd, signer.account(nil), r.run, revoke, r.flags.dryRun)
+	return archive.Undo(r.cmd, signer.account(nil), r.run, revoke, dryRun)
 }

@@ -1,0 +1,12 @@
+//go:build unix
+
+package archive
+
+import "golang.org/x/sys/unix"
+
+// changeTime returns the time of a file's last change of status (ctime), in nanoseconds since 1970.
+func changeTime(path string) (int64, error) {
+	var status unix.Stat_t // unlike syscall.Stat_t, it has the same names on every system
+	err := unix.Stat(path, &status)
+	return status.Ctim.Nano(), err
+}
