@@ -150,7 +150,7 @@ func (a *API) checkDomain(c *gin.Context, id string) (any, error) {
 	}
 	defer a.Limit.Lookups.Release()
 	check, err := a.Domains.CheckDomain(ctx, id)
-	if err == nil && check.Verified {
+	if err == nil && check.Answered { // the verified domain's keys count while another domain is awaited too
 		err = a.Issuers.CheckKeys(ctx, id)
 	}
 	return check, err

@@ -36,6 +36,16 @@ document.addEventListener("change", ({ target: box }) => {
   element(`[name=${box.dataset.reveals}]`, HTMLInputElement, box.form).type = box.checked ? "text" : "password";
 });
 
+/**
+ * Says what a verified domain still has to change.
+ * @param {string} key the fingerprint of the only key whose record counts, or "" @param {string} domain
+ */
+function stateOfRecords(key, domain) {
+  const records = key ? `.record[data-key="${key}"]` : ".record:not([data-key])";
+  if (document.querySelector(`${records} .missing`)) return text("do.dns.key");
+  return document.querySelector(`${records} .remove`) ? text("do.dns.lost") : text("do.found", domain);
+}
+
 define({
   async send(request, _, form) {
     const [method, path] = request.split(" "), members = membersOf(form);
@@ -84,11 +94,12 @@ define({
   async "check-domain"(key) {
     allowChecks();
     const { verified, domain, detail, hint } = await ask("POST", `/issuers/${issuer}/domain/check`);
-    if (!verified) return `${text("do.dns.token")} ${sentence(detail)} ${hint ? sentence(hint) : ""}`;
+    const present = element("#issuer .name").dataset.domain ?? "";
+    const isOnPage = !present || [present, new URLSearchParams(location.search).get("domain")].includes(domain);
+    if (!verified && isOnPage) return `${text("do.dns.token")} ${sentence(detail)} ${hint ? sentence(hint) : ""}`;
     await refresh();
-    const records = key ? `.record[data-key="${key}"]` : ".record:not([data-key])";
-    if (document.querySelector(`${records} .missing`)) return text("do.dns.key");
-    return document.querySelector(`${records} .remove`) ? text("do.dns.lost") : text("do.found", domain);
+    if (verified) return stateOfRecords(key, domain);
+    return `${stateOfRecords(key, present)} ${text("do.dns.other", domain, present)}`;
   },
 });
 

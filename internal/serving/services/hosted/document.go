@@ -39,7 +39,7 @@ type document struct {
 	EndedKeys []storedEndedKey `json:"endedKeys,omitempty"`
 	// when the issuer made API keys itself within the last day; at most MaxKeysADay
 	Made    []time.Time `json:"keysMade,omitempty"`
-	Pending []pending   `json:"pending,omitempty"` // oldest first
+	Pending []pending   `json:"pending,omitempty"` // at most one
 	Domain  domainState `json:"domain,omitzero"`
 	Active  activity    `json:"activity,omitzero"`
 }
@@ -113,6 +113,7 @@ func parseDocument(value []byte) (*document, error) {
 			d.Version, documentVersion)
 	}
 	d.restoreCreator()
+	d.Pending = d.Pending[max(0, len(d.Pending)-1):] // earlier versions kept the abandoned domains too
 	return d, nil
 }
 

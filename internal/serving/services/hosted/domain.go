@@ -61,7 +61,8 @@ func taskOf(id string, p pending) DomainTask {
 }
 
 // StartDomain returns the record that proves that the issuer controls the domain. An issuer always
-// gets the same record for a domain, and CheckDomain looks for it during the policy's TokenLife.
+// gets the same record for a domain, and CheckDomain looks for it during the policy's TokenLife. The
+// node stops waiting for any domain that was named before, so naming the verified one cancels a change.
 // Errors are a refusal (Invalid if it is not a domain; those of [Issuers.May] for
 // ActionVerifyDomain) and those of the store.
 func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTask, error) {
@@ -95,35 +96,38 @@ func (h *Issuers) StartDomain(ctx context.Context, id, domain string) (DomainTas
 	// survives any restore. Earlier versions chose random nonces, which stay in use.
 	fresh := pending{Domain: domain, Nonce: cmp.Or(last.Nonce, record.Nonce), Expires: now.Add(h.options.Policy.TokenLife)}
 	if record.Domain == domain {
-		return taskOf(id, fresh), nil
+		return taskOf(id, fresh), h.abandonOthers(ctx, issuer, domain)
 	}
 	for _, p := range issuer.openTokens() {
 		if p.Domain != domain {
 			continue
 		}
 		if now.Before(p.Expires) {
-			return taskOf(id, p), nil
+			return taskOf(id, p), h.abandonOthers(ctx, issuer, domain)
 		}
 		fresh.Nonce = cmp.Or(last.Nonce, p.Nonce)
 	}
-	err = h.rewrite(ctx, issuer, func(d *document) {
-		d.Pending = slices.DeleteFunc(d.Pending, func(p pending) bool { return p.Domain == domain })
-		if len(d.Pending) >= MaxPendingDomains {
-			d.Pending = slices.Delete(d.Pending, 0, 1)
-		}
-		d.Pending = append(d.Pending, fresh)
-	})
-	if err != nil {
+	if err := h.rewrite(ctx, issuer, func(d *document) { d.Pending = []pending{fresh} }); err != nil {
 		return DomainTask{}, err
 	}
 	return taskOf(id, fresh), nil
 }
 
-// CheckDomain looks for the tokens of the domains that are being verified, the latest first, and
-// updates the issuer's record when it finds one. If no domain is being verified, it checks the
-// verified domain and changes nothing. A missing token is a result, not an error. Errors are a
-// refusal (those of [Issuers.May]; Invalid if there is nothing to check; TooMany) and those of the
-// store.
+// abandonOthers ends the verification that is under way, unless it is that of the domain. The caller
+// holds the issuer's lock.
+func (h *Issuers) abandonOthers(ctx context.Context, issuer *hostedIssuer, domain string) error {
+	isOther := func(p pending) bool { return p.Domain != domain }
+	if !slices.ContainsFunc(issuer.document.Load().Pending, isOther) {
+		return nil
+	}
+	return h.rewrite(ctx, issuer, func(d *document) { d.Pending = nil })
+}
+
+// CheckDomain looks for the token of the domain that is being verified, and then for that of a
+// verification which has lapsed. It updates the issuer's record when it finds one. If it awaits
+// neither, it checks the verified domain and changes nothing. A missing token is a result, not an
+// error. Errors are a refusal (those of [Issuers.May]; Invalid if there is nothing to check; TooMany)
+// and those of the store.
 func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, error) {
 	if err := h.May(id, ActionVerifyDomain); err != nil {
 		return DomainCheck{}, err

@@ -64,6 +64,43 @@ func TestDomain(t *testing.T) {
 	f.verify(t, h, other, "shop.example") // with its own token beside the first issuer's
 }
 
+func TestAnAbandonedDomainIsNoLongerAwaited(t *testing.T) {
+	const kept, abandoned = "gazette.example", "www.gazette.example"
+	for name, named := range map[string][]string{
+		"before the verification": {abandoned, kept},
+		"between two requests":    {kept, abandoned, kept},
+		"after the verification":  {kept, "check", abandoned, kept},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFakes(t)
+			h := f.open(t)
+			id, _ := create(t, h, "Gazette")
+			check := func() {
+				t.Helper()
+				if got, err := h.CheckDomain(t.Context(), id); err != nil || !got.Verified || got.Domain != kept {
+					t.Fatalf("CheckDomain() = %+v, %v, want %s verified", got, err, kept)
+				}
+			}
+			for _, domain := range named {
+				if domain == "check" {
+					check()
+					continue
+				}
+				task, err := h.StartDomain(t.Context(), id, domain)
+				if err != nil {
+					t.Fatal(err)
+				}
+				f.txt[task.Name] = []string{task.Value}
+			}
+			check()
+			check()
+			if got := issuerOf(t, h, id); got.Record.Domain != kept || len(got.Pending) != 0 {
+				t.Errorf("the issuer has %q and awaits %+v, want only %s", got.Record.Domain, got.Pending, kept)
+			}
+		})
+	}
+}
+
 // TestExplain checks the advice for records that were set wrong.
 func TestExplain(t *testing.T) {
 	const domain = "shop.news.example"
@@ -141,22 +178,8 @@ func TestDomainBounds(t *testing.T) {
 			_, err := h.StartDomain(t.Context(), id, odd)
 			wantKind(t, odd, err, refusal.Invalid)
 		}
-		first, err := h.StartDomain(t.Context(), id, "d0.example")
-		if err != nil {
+		if _, err = h.StartDomain(t.Context(), id, "news.example"); err != nil {
 			t.Fatal(err)
-		}
-		for i := range hosted.MaxPendingDomains {
-			if _, err := h.StartDomain(t.Context(), id, fmt.Sprintf("d%d.example", i+1)); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if view := issuerOf(t, h, id); len(view.Pending) != hosted.MaxPendingDomains ||
-			view.Pending[0].Domain != "d1.example" {
-			t.Errorf("pending: %+v", view.Pending)
-		}
-		f.txt[first.Name] = []string{first.Value}
-		if check, err := h.CheckDomain(t.Context(), id); err != nil || check.Verified {
-			t.Errorf("a replaced token is accepted: %+v, %v", check, err)
 		}
 		for err == nil {
 			_, err = h.CheckDomain(t.Context(), id)
@@ -165,7 +188,7 @@ func TestDomainBounds(t *testing.T) {
 		time.Sleep(7 * 24 * time.Hour)
 		_, err = h.CheckDomain(t.Context(), id)
 		wantKind(t, "after seven days", err, refusal.Invalid)
-		if restarted, err := h.StartDomain(t.Context(), id, "d4.example"); err != nil ||
+		if restarted, err := h.StartDomain(t.Context(), id, "news.example"); err != nil ||
 			!restarted.ExpiresAt.After(time.Now()) {
 			t.Errorf("started again: %+v, %v", restarted, err)
 		}

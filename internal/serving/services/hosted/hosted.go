@@ -121,7 +121,6 @@ const (
 	DefaultMaxAPIKeys = 32
 	// DefaultPerOrganisation is how many issuers an organisation may make.
 	DefaultPerOrganisation = 20
-	MaxPendingDomains      = 4 // of an issuer; one more replaces the oldest
 	MaxChallenges          = 8 // of an issuer; one more replaces the oldest
 	MaxPage                = 200
 	// MaxKeysADay is how many API keys an issuer may make within 24 hours, also over restarts. A
