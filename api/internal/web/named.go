@@ -19,6 +19,36 @@ import (
 var errTooManyLinked = wire.BadRequest("look the file up again, and share the new link",
 	"this link names more than %d similar files", position.MaxLinked)
 
+// maxSuccessors bounds the replacements that a link follows.
+const maxSuccessors = 32
+
+// signedAgain returns the active successor of a replaced assertion if both say the same, because nothing
+// has ended for a reader then. Otherwise it returns the assertion itself.
+func (a *API) signedAgain(ctx context.Context, named *client.Assertion) (client.Assertion, error) {
+	latest := named
+	for i := 0; i < maxSuccessors && latest.SupersededBy != ""; i++ {
+		next, err := a.assertion(ctx, latest.SupersededBy)
+		if wire.RefusalOf(err) != nil { // this node lacks the successor, or withholds it
+			return *named, nil
+		}
+		if err != nil {
+			return client.Assertion{}, err
+		}
+		latest = next
+	}
+	if latest.Revoked || !saySame(named, latest) {
+		return *named, nil
+	}
+	return *latest, nil
+}
+
+// saySame reports whether two assertions have the same signed meaning. Withheld texts cannot be compared.
+func saySame(a, b *client.Assertion) bool {
+	sameTexts := a.Signed.Scope == b.Signed.Scope && a.Signed.Context == b.Signed.Context
+	areShown := a.Withheld == nil && b.Withheld == nil
+	return a.Type == b.Type && a.Signed.Disputes == b.Signed.Disputes && sameTexts && areShown
+}
+
 // askedDomain returns the domain that leads the page: the one in the link's query, or else that of the
 // assertion which the link names. It is "" for none. Text that is not a domain is ignored.
 func (s *shared) askedDomain(query string) string {

@@ -49,7 +49,7 @@ type shared struct {
 	lookup     client.Lookup
 	answer     *position.Answer // nil for a claim
 	only       string           // the ID of the assertion by which the file was named; "" for none
-	named      client.Assertion // that assertion
+	named      client.Assertion // that assertion, or its successor if that says the same
 	asked      string           // the domain that the reader asked about; "" for none
 	issuer     string           // the ID of the issuer whose link this is; "" for none
 	search     position.Search  // why the page's script has sent no codes
@@ -124,6 +124,9 @@ func (a *API) findShared(c *gin.Context, in language.Choice) (*shared, error) {
 		return s, err
 	}
 	ctx := c.Request.Context()
+	if s.named, err = a.signedAgain(ctx, &s.named); err != nil {
+		return nil, err
+	}
 	s.covered = a.Coverage.Now()
 	s.asked = s.askedDomain(c.Query("domain"))
 	s.issuer = s.askedIssuer(c.Query("issuer"))
