@@ -231,3 +231,28 @@ func TestALostDevice(t *testing.T) {
 	w.clock.advance(time.Hour)
 	expect(t, report(since, `,"keys":["`+kept.fingerprint+`"]`), 403, `"confirm":true`)
 }
+
+func TestTheChecklistListsTheEditsSinceALoss(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited)
+	owner, news := w.members[accounts.RoleOwner], w.newIssuer(accounts.RoleOwner, "News")
+	lost := owner.approvedKey(t, news, "laptop")
+	edit := func(id, changes string) {
+		t.Helper()
+		expect(t, news.send(t, "PATCH", "/assertions/"+id, changes), 200, id)
+	}
+	defaced, noted := lost.asserts(t, "ISSUED_BY", file("defaced")), lost.asserts(t, "ISSUED_BY", file("noted"))
+	edit(noted, `{"displayName":"An honest title"}`)
+	w.clock.advance(time.Minute)
+	since := w.clock.Now()
+	w.clock.advance(time.Minute)
+	edit(defaced, `{"displayName":"Staged by us","context":"We made this up."}`)
+	edit(noted, `{"note":"This is not public."}`)
+	report := encoded(map[string]any{"since": since, "keys": []string{lost.fingerprint}})
+	expect(t, owner.send("POST", "/auth/lost-device", report), 200, lost.fingerprint)
+
+	owner.wantText("/portal/lost", "Edited since the loss", "Staged by us", "We made this up.")
+	if page := owner.send("GET", "/portal/lost", "").Body.String(); strings.Contains(page, noted) {
+		t.Errorf("the checklist lists a statement whose public details are older than the loss:\n%s", page)
+	}
+}

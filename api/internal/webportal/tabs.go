@@ -30,10 +30,14 @@ var portalTabs = map[string][]portalPart{
 		portalKeys, portalChecklist, portalAttention, portalSettled, portalAssertions(5), portalConflicts,
 		portalEvents(1), portalTotals, portalEarly,
 	},
-	"sign":       {portalKeys, portalChecklist, portalEarly},
-	"keys":       {portalKeys, portalChecklist, portalKeyRecords},
-	"lost":       {portalKeys, portalChecklist, portalCredentials, portalLoss, portalSuspects, portalClaims},
-	"departure":  {portalKeys, portalChecklist, portalCredentials, portalSuspects, portalClaims, portalReviews},
+	"sign": {portalKeys, portalChecklist, portalEarly},
+	"keys": {portalKeys, portalChecklist, portalKeyRecords},
+	"lost": {
+		portalKeys, portalChecklist, portalCredentials, portalLoss, portalSuspects, portalEdits, portalClaims,
+	},
+	"departure": {
+		portalKeys, portalChecklist, portalCredentials, portalSuspects, portalEdits, portalClaims, portalReviews,
+	},
 	"assertions": {portalKeys, portalList, portalConflicts, portalCounts},
 	"assertion":  {portalKeys, portalAssertion, portalConflicts, portalContesting},
 	"events":     {portalKeys, portalChecklist, portalEvents(100), portalLastRun},

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 )
 
@@ -13,6 +14,18 @@ import (
 // sign and its colour from there.
 func signOf(a *client.Assertion) *words.Reading {
 	return words.Read(&client.Lookup{ArtifactHash: a.ArtifactHash, Assertions: []client.Assertion{*a}}, "")
+}
+
+// meaningOf returns the choice with which a statement was signed: its label, or else its type and details.
+func meaningOf(a *client.Assertion) string {
+	if label := position.LabelOf(a); label != "" {
+		return words.Text("portal.label." + label)
+	}
+	kind := words.Text("portal.type." + string(a.Type))
+	if a.Scope == "" {
+		return kind
+	}
+	return kind + ": " + a.Scope
 }
 
 // haveSeveralKeys reports whether some statements were signed with different keys. Otherwise every

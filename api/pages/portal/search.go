@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"mirnode/api/pages"
 	"mirnode/client"
 )
 
@@ -25,8 +26,13 @@ func (v *View) Wants(a *client.Assertion) bool {
 	}
 	ids, text := texts[0]+" "+texts[1], fold(strings.Join(texts[2:], " "))
 	return !slices.ContainsFunc(strings.Fields(fold(v.Query.Get("q"))), func(word string) bool {
-		return !strings.Contains(text, word) && (len(word) < minID || !strings.Contains(ids, word))
+		return !strings.Contains(text, word) && !isAmong(ids, word)
 	})
+}
+
+// isAmong reports whether a word is a piece of one of some IDs, or a link that names one of them.
+func isAmong(ids, word string) bool {
+	return len(word) >= minID && strings.Contains(ids, cmp.Or(pages.FindID(word), word))
 }
 
 // minID is the shortest piece of a hash that is searched for: "2026" is in many.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"mirnode/api/pages"
 	"mirnode/client"
@@ -35,6 +36,16 @@ type Team struct {
 	Revoked   []string           // the IDs of the assertions that compromised keys have revoked
 	// MoreRevoked reports that Revoked may be incomplete.
 	MoreRevoked bool
+	// Edited has the statements whose public details were edited since a loss, and MoreEdited reports
+	// that there may be others.
+	Edited     []Edit
+	MoreEdited bool
+}
+
+// Edit is a statement with the time at which its public details were last edited.
+type Edit struct {
+	Statement *client.Assertion
+	At        time.Time
 }
 
 // Name remembers what an assertion is called.
@@ -110,9 +121,9 @@ func (v *View) OtherLosses() (issuers []string) {
 	return issuers
 }
 
-// signedAfterLoss reports whether an active assertion was logged after its key had been lost.
+// signedAfterLoss reports whether readers are told that a thief may have signed an active assertion.
 func signedAfterLoss(a *client.Assertion) bool {
-	return !a.Revoked && position.Compromised(position.ReportedSince(a), a.CreatedAt)
+	return !a.Revoked && position.DuringTheft(a)
 }
 
 // signedContext is an assertion's context, as the signer's form shows it.

@@ -81,7 +81,7 @@ func suspectsState(v *View, canWithdraw bool) checklist.State {
 	switch {
 	case hasWork && canWithdraw:
 		return checklist.Now
-	case hasWork, len(v.Checklist.Claims) > 0:
+	case hasWork, len(v.Checklist.Claims) > 0, len(v.Edited) > 0, v.MoreEdited:
 		return checklist.Open
 	}
 	return checklist.Finished
