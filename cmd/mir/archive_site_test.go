@@ -203,8 +203,8 @@ func testFirstRunAsks(t *testing.T, n *newsroom) {
 	n.run(1, "echo n"+withDetail, "Add codes to 1 file that you have signed before? [y/N]")
 	n.write("old/d.jpg", photo(383, 120, ""))
 	n.run(1, "echo n"+withDetail, "Sign 1 file, and add codes to 1 file that you have signed before? [y/N]")
-	n.run(0, "mir assertion match old/c.jpg --no-filename --dry-run", "would be filled in: content code")
-	n.run(0, "echo y"+withDetail, "(signed: 1, codes added: 1)", "publishes the name of each file")
+	n.run(0, "mir assertion match old/c.jpg --dry-run", "would be filled in: content code")
+	n.run(0, "echo y"+withDetail, "(signed: 1, codes added: 1)")
 	n.wantDetail(photo(382, 400, ""))
 }
 
@@ -212,7 +212,7 @@ func testFirstRunAsks(t *testing.T, n *newsroom) {
 func testRepeatNamesMissingCodes(t *testing.T, n *newsroom) {
 	const deny = "mir assert fake.jpg --type NOT_ISSUED_BY"
 	n.write("fake.jpg", photo(384, 400, ""))
-	n.run(0, deny+" --no-content-code", `The file's name, "fake.jpg", is public too`)
+	n.run(0, deny+" --no-content-code")
 	wantNoAdvice := func(command string) {
 		t.Helper()
 		if output := n.run(1, command, "You have already signed"); strings.Contains(output, "mir assertion match") {
@@ -220,12 +220,12 @@ func testRepeatNamesMissingCodes(t *testing.T, n *newsroom) {
 		}
 	}
 	wantNoAdvice(deny + " --no-content-code")
-	n.run(1, "rm -r .mir/receipts; "+deny+" --no-filename", `It has made the file's name, "fake.jpg", public`)
-	n.run(1, deny, "lacks the file's content code", "run: mir assertion match fake.jpg --no-filename\n")
-	n.run(0, "mir assertion match fake.jpg --no-filename", "filled in: content code")
+	n.run(1, "rm -r .mir/receipts; "+deny, "Its receipt is in")
+	n.run(1, deny, "lacks the file's content code", "run: mir assertion match fake.jpg\n")
+	n.run(0, "mir assertion match fake.jpg", "filled in: content code")
 	wantNoAdvice(deny)
-	n.run(1, deny+" --detail-code --json", `{"error":`, "lacks the file's detail code", "fake.jpg --no-filename --detail-code")
-	n.run(0, "mir assertion match fake.jpg --no-filename --detail-code", "filled in: detail code")
+	n.run(1, deny+" --detail-code --json", `{"error":`, "lacks the file's detail code", "fake.jpg --detail-code")
+	n.run(0, "mir assertion match fake.jpg --detail-code", "filled in: detail code")
 	wantNoAdvice(deny + " --detail-code")
 
 	// Without the file, the replacement gets no keypoints, just as if it had been interrupted.
@@ -233,5 +233,5 @@ func testRepeatNamesMissingCodes(t *testing.T, n *newsroom) {
 	n.run(0, "mir assert own.jpg --type ISSUED_BY --detail-code")
 	replace := "mir assertion supersede " + n.claim(photo(385, 400, "")).ID + " --type NOT_ISSUED_BY"
 	n.run(0, replace)
-	n.run(1, replace+" own.jpg", "lacks the file's keypoints", "own.jpg --no-filename --detail-code")
+	n.run(1, replace+" own.jpg", "lacks the file's keypoints", "own.jpg --detail-code")
 }

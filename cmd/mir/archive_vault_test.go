@@ -16,7 +16,7 @@ func testSmallVault(_ *testing.T, n *newsroom) {
 		limited  = "MIR_SIGN_LIMIT=450 "
 		unsigned = "the file is signed, but its codes of crops or frames are not published"
 	)
-	n.run(2, sign+"one.jpg", unsigned, "set MIR_SIGN_LIMIT", "mir assertion match one.jpg --no-filename")
+	n.run(2, sign+"one.jpg", unsigned, "set MIR_SIGN_LIMIT", "mir assertion match one.jpg")
 	n.run(2, match, unsigned)
 	n.run(0, limited+match, "3 further codes")
 

@@ -116,6 +116,9 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 			return 200, `{"apiKeys":[]}`
 		},
 		"POST /issuers/{id}/api-keys/{key}/rotate": h.rotate,
+		"GET /node": func(*http.Request, []byte) (int, string) { // like a release that publishes file names
+			return 200, `{"domain":"home.test","policy":{}}`
+		},
 		"/other/": func(*http.Request, []byte) (int, string) { return 200, `{"hello":1}` },
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { h.answer(w, r, answer) })

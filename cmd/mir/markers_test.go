@@ -33,12 +33,12 @@ var (
 // publicMarkers has the markers that a stranger must find, under the words for them in the public column of
 // the manual's table. Any other marker must not be found.
 var publicMarkers = map[string][]string{
-	"with the context":          {"zzcontext", "zzunsigned", "zzedited", "zzcorrected", "zzfoldercontext"},
-	"the scope":                 {"zzscope"},
-	"the link":                  {"zzlink"},
-	"the tags":                  {"zztag", "zzeditedtag", "zzfoldertag"},
-	"size and type":             {"zzmime"},
-	"The file's name and title": {"zzgenuine", "zznamed", "zzasked", "zztitle", "zzeditedtitle", "zzeditedname"},
+	"with the context":            {"zzcontext", "zzunsigned", "zzedited", "zzcorrected", "zzfoldercontext"},
+	"the scope":                   {"zzscope"},
+	"the link":                    {"zzlink"},
+	"the tags":                    {"zztag", "zzeditedtag", "zzfoldertag"},
+	"size and type":               {"zzmime"},
+	"A title that you have typed": {"zztitle", "zzeditedtitle"},
 	"the reason for a withdrawal or a replacement": {"zzwithdrawal", "zzreplacement", "zzundone"},
 	"headline":                             {"zzheadline"},
 	"whole address, including any token":   {"zzarticle", "zztoken"},
@@ -63,7 +63,7 @@ type marking struct {
 
 var suggestion = regexp.MustCompile("mir assert(?:ion)? [^`\n]*?(?:[.,] |[`\n])")
 
-// step runs a script. In its suggestions, FILE and FAKE stand for the file whose name it has withheld.
+// step runs a script. In its suggestions, FILE and FAKE stand for the file.
 func (m *marking) step(code int, script, file string, wants ...string) string {
 	m.t.Helper()
 	m.scripts += script + "\n"
@@ -86,29 +86,31 @@ func (m *marking) signFiles() {
 	idIn := regexp.MustCompile(`assertion_[0-9a-f]{64}`).FindString
 	const picture, clip, uncoded = "zzfolder/zzphoto.jpg", "zzfolder/zzclip.mp4", "zzfolder/zzuncoded.jpg"
 
-	id := idIn(m.step(0, "mir assert "+picture+" --type ISSUED_BY --no-filename --detail-code --context zzcontext "+
+	id := idIn(m.step(0, "mir assert "+picture+" --type ISSUED_BY --detail-code --context zzcontext "+
 		"--link https://$DOMAIN/zzlink --tag zztag --note zznote", picture))
 	id = idIn(m.step(0, "mir assertion supersede "+id+" --type NOT_ISSUED_BY --reason zzreplacement", picture,
 		"mir assertion match"))
 	id = idIn(m.step(0, "mir assertion supersede "+id+" "+picture+" --context zzcorrected --note zzlaternote", picture))
 	m.step(0, "mir assertion revoke "+id+" --reason zzwithdrawal", picture)
 
-	m.step(0, "mir assert "+clip+" --type NOT_ISSUED_BY --no-filename", clip, "mir assertion match")
-	m.step(0, "mir assert "+uncoded+" --type METHOD --scope zzscope --no-filename --no-content-code --display-name zztitle", uncoded)
-	m.step(1, "mir assert "+uncoded+" --type METHOD --scope zzscope --no-filename", uncoded, "mir assertion match")
-	m.step(1, "mir assert "+uncoded+" --type METHOD --scope zzscope", uncoded, "You have already signed")
+	m.step(0, "mir assert "+clip+" --type NOT_ISSUED_BY", clip, "mir assertion match")
+	m.step(0, "mir assert "+uncoded+" --type METHOD --scope zzscope --no-content-code --display-name zztitle", uncoded)
+	m.step(1, "mir assert "+uncoded+" --type METHOD --scope zzscope", uncoded, "mir assertion match")
 
 	id = idIn(m.step(0, "mir assert zzfolder/zznamed.txt --type ISSUED_BY --context zzunsigned --unsigned-context "+
-		"--mime-type text/zzmime", "", `"zznamed.txt", is public too`))
+		"--mime-type text/zzmime", ""))
 	m.step(0, "mir assertion edit "+id+" --display-name zzeditedtitle --filename zzeditedname --context zzedited "+
 		"--tag zzeditedtag --note zzeditednote", "")
-	m.step(0, "mir assert zzasked.txt --type ISSUED_BY --no-filename && mir assertion match zzasked.txt", "", "name zzasked.txt")
+	m.step(0, "mir assert zzasked.txt --type ISSUED_BY --no-filename && mir assertion match zzasked.txt", "",
+		"name zzasked.txt")
+	m.step(0, "mir assertion match --overwrite zzfolder/zznamed.txt", "", "name zznamed.txt")
+	m.step(0, "mir assertion list", "", "zzasked.txt", "zzeditedtitle", "zzclip.mp4")
 }
 
 func (m *marking) signFolderAndSite() {
 	m.write("zzarchive/zzyear/zzold.jpg", photo(402, 200, "zzphotographer"), "zzarchive/zzexcluded.jpg", photo(403, 200, "zzagency"))
 	const folder = "mir assert zzarchive --type ISSUED_BY --exclude 'zzexcluded.*' --include '{zzinclude,*}.jpg' "
-	m.step(0, folder+"--no-filename --no-content-code --credit zzphotographer --exclude-credit zzagency "+
+	m.step(0, folder+"--no-content-code --credit zzphotographer --exclude-credit zzagency "+
 		"--context zzfoldercontext --tag zzfoldertag --note zzfoldernote", "", "(signed: 1")
 	m.step(0, folder+"--detail-code", "", "(codes added: 1")
 
@@ -117,7 +119,7 @@ func (m *marking) signFolderAndSite() {
 			captioned("/zzmedia/zzpicture.jpg", "zzcaption")+`</article></main>`)
 	m.serve(m.newsroom)
 	const site = "mir assert https://$DOMAIN/zzsitemap.xml --type ISSUED_BY --delay 0s "
-	m.step(0, site+"--no-filename", "", "(signed: 1")
+	m.step(0, site, "", "(signed: 1")
 	m.step(0, site+"--add-dates --detail-code", "", "codes added: 1")
 	m.step(0, "mir assertion revoke --run last --reason zzundone", "")
 }

@@ -148,7 +148,7 @@ func (n *newsroom) signTwice(command, kind string) {
 		n.t.Errorf("%s\nreports %q, but its dry run has reported %q", command, got, want)
 	}
 	n.run(0, "mir assert files --detail-code --recordings --type "+kind, "(already signed: 4)")
-	if output := n.run(0, "mir assertion match --dry-run --detail-code --no-filename files/*"); strings.Contains(output, "filled in") {
+	if output := n.run(0, "mir assertion match --dry-run --detail-code files/*"); strings.Contains(output, "filled in") {
 		n.t.Errorf("after %s\nsomething is still missing:\n%s", command, output)
 	}
 }
@@ -211,7 +211,7 @@ func TestAReplacementWithoutItsFileSaysWhatIsMissing(t *testing.T) {
 	claim := regexp.MustCompile(`assertion_[0-9a-f]{64}`).FindString(n.run(0, "mir assert photo.jpg --type ISSUED_BY --detail-code"))
 	for _, flag := range []string{" --dry-run", ""} {
 		n.run(0, "mir assertion supersede --type NOT_ISSUED_BY "+claim+flag,
-			"readers will not find most crops and screenshots", "mir assertion match FILE --no-filename --detail-code")
+			"readers will not find most crops and screenshots", "mir assertion match FILE --detail-code")
 	}
 	n.run(0, "mir assertion match --detail-code photo.jpg", "filled in: detail code")
 	n.run(0, "mir assertion match --detail-code photo.jpg", "is complete")

@@ -41,7 +41,7 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	}
 
 	n.run(0, "mir assert fakes/fake.mp4 --type NOT_ISSUED_BY",
-		"claim that one too", "match fakes/fake.mp4 --no-filename --detail-code")
+		"claim that one too", "match fakes/fake.mp4 --detail-code")
 	n.write("fakes/voice.wav", string(voice.Speak(1, 6).WAV()))
 	n.run(0, denyInDetail+"fakes --recordings --dry-run") // the codes in the cache must stay there
 	n.run(0, denyInDetail+"fakes", "already signed: 1", "voice.wav get detail codes only if you add --recordings")

@@ -83,7 +83,6 @@ type Options struct {
 	AlsoClaimedBy []string // domains whose claims do not hold a file back
 	AlsoRevoked   bool     // sign a file again whose assertion the issuer has revoked
 	AsIs          bool     // sign empty files and placeholders too
-	WithoutNames  bool     // the Signer leaves out the files' names
 	AddDates      bool     // replace the claims that lack their article's date
 	FailOnHeld    bool     // end with exit code 1 if a file is held back for the first time
 	Yes           bool     // do not ask before a first run
@@ -142,7 +141,6 @@ type run struct {
 
 	recordingsMentioned sync.Once
 	genuineSuggested    sync.Once
-	namesMentioned      sync.Once
 }
 
 func newRun(cmd *cobra.Command, o Options, c *cache) *run {

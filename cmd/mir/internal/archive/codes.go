@@ -120,10 +120,9 @@ func Unmade(name string, family signing.Family, err error) string {
 	return fmt.Sprintf("warning: %s cannot be compared in full: %v.", name, err)
 }
 
-// CodesCommand returns the command that adds a family of codes to the statements about a file. Every hint about
-// codes uses it, because a plain `mir assertion match` would also publish a name that the signer has withheld.
+// CodesCommand returns the command that adds a family of codes to the statements about a file.
 func CodesCommand(cmd *cobra.Command, path string, family signing.Family) string {
-	command := cli.Suggested(cmd, "mir assertion match ") + cli.ShellQuote(path) + " --no-filename"
+	command := cli.Suggested(cmd, "mir assertion match ") + cli.ShellQuote(path)
 	if family.IsDetailed() {
 		command += " --detail-code"
 	}

@@ -140,8 +140,7 @@ func (r *run) question() string {
 	if fresh == 0 {
 		return fmt.Sprintf("What you add is public and permanent. Add %s to %s?", additions, earlier)
 	}
-	question := "Statements are public and permanent, and so are file names unless you add --no-filename. Sign " +
-		amount.Count(fresh, "file")
+	question := "Statements are public and permanent. Sign " + amount.Count(fresh, "file")
 	if len(r.listed) > fresh {
 		question += fmt.Sprintf(", and add %s to %s", additions, earlier)
 	}

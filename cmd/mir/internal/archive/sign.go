@@ -200,11 +200,5 @@ func (r *run) noteAssertions(writes []*write) error {
 	if begins {
 		r.report.note("This run is called %s.", r.journal.name)
 	}
-	isNew := func(w *write) bool { return w.file.status.Assertion == "" }
-	if !r.WithoutNames && !cli.WantsJSON(r.cmd) && slices.ContainsFunc(writes, isNew) {
-		r.namesMentioned.Do(func() {
-			r.report.note("This run publishes the name of each file that it signs, but not its folder.")
-		})
-	}
 	return nil
 }

@@ -209,6 +209,7 @@ func describeWith(page *cli.Page, a *client.Assertion, node string, how listing)
 		}
 		page.Fact("tags", tags...)
 	}
+	page.Fact("file name", cli.Untrusted(a.OriginalFilename))
 	page.Fact("note", cli.Untrusted(a.Note))
 	page.Add("id", a.ID)
 }

@@ -50,11 +50,11 @@ type artifact struct {
 
 // name returns the file's name without folders, shortened for metadata; "" for standard input, and
 // if no valid character is left.
-func (a *artifact) name(most int) string {
+func (a *artifact) name() string {
 	if a.path == cli.StdinName || a.remote {
 		return ""
 	}
-	return plainName(filepath.Base(a.path), most)
+	return plainName(filepath.Base(a.path))
 }
 
 func (a *artifact) isSound() bool { return !a.remote && scan.IsSound(a.mime) }
@@ -81,7 +81,8 @@ func (a *artifact) forgetPicture() {
 
 // plainName replaces characters that metadata cannot contain, and shortens a long name in the
 // middle, which keeps the extension.
-func plainName(name string, most int) string {
+func plainName(name string) string {
+	const most = protocol.MaxFilename
 	runes := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == utf8.RuneError {
 			return '_'

@@ -111,12 +111,12 @@ func (a *assertFlags) addFlags(cmd *cobra.Command) {
 		"leave the context unsigned, so that mir assertion edit can change it later")
 	f.StringVar(&a.scope, "scope", "", scopeHelp())
 	f.StringVar(&a.disputes, "disputes", "", "ID of the assertion that is disputed; signed")
-	f.StringVar(&a.displayName, "display-name", "", "a short title (default: the file's name)")
+	f.StringVar(&a.displayName, "display-name", "", "a short title, which is public")
 	f.StringArrayVar(&a.tags, "tag", nil, "a tag of up to 50 characters; may be given up to 10 times")
 	f.StringVar(&a.note, "note", "", "a note for your team; it is not shown to others, and stays on the home node")
 	f.StringVar(&a.mime, "mime-type", "",
 		"the file's type, as in image/jpeg (default: detected from its content and extension); signed")
-	f.BoolVar(&a.withoutName, "no-filename", false, "do not publish the file's name")
+	f.BoolVar(&a.withoutName, flagNoName, false, noNameHelp)
 	a.addSendingFlags(cmd)
 }
 

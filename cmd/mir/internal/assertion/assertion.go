@@ -60,7 +60,7 @@ func newGetCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			// the proof is kept and passed on, so it must not contain the private note
+			// the proof is kept and passed on, so it must not contain the private values
 			if withNote || !cli.WantsJSON(cmd) {
 				if err := maybeAPIKey(cmd, node); err != nil {
 					return err
@@ -73,13 +73,14 @@ func newGetCommand() *cobra.Command {
 			case cli.WantsJSON(cmd) && withNote:
 				return cli.PrintRaw(cmd, proven.Raw)
 			case cli.WantsJSON(cmd):
-				body, err := withoutNote(proven.Raw)
+				body, err := withoutPrivate(proven.Raw)
 				if err != nil {
 					return err
 				}
 				return cli.PrintRaw(cmd, body)
 			}
 			proven.Assertion.Note = cmp.Or(proven.Assertion.Note, proven.Note)
+			proven.Assertion.OriginalFilename = proven.OriginalFilename
 			page := cli.NewPage(cmd.OutOrStdout())
 			page.Text(fmt.Sprintf("%x\n", record.Payload.Artifact))
 			describe(page, &proven.Assertion, node.Base.Host)
@@ -89,7 +90,7 @@ func newGetCommand() *cobra.Command {
 		},
 	}
 	addReadFlags(cmd)
-	cmd.Flags().BoolVar(&withNote, "note", false, "with --json: include the issuer's private note")
+	cmd.Flags().BoolVar(&withNote, "note", false, "with --json: include the issuer's private note and file name")
 	return cmd
 }
 
@@ -122,8 +123,8 @@ func newListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if withNotes {
-				if err := maybeAPIKey(cmd, node); err != nil {
+			if withNotes || !cli.WantsJSON(cmd) { // the table shows the files' names, if it can get them
+				if err := maybeAPIKey(cmd, node); err != nil && withNotes {
 					return err
 				}
 			}
@@ -137,7 +138,7 @@ func newListCommand() *cobra.Command {
 	addReadFlags(cmd)
 	cmd.Flags().String(issuer.FlagIssuer, "", "the issuer (default: the one that is set up here)")
 	list.AddFlags(cmd)
-	cmd.Flags().BoolVar(&withNotes, "note", false, "with --json: include the issuer's private notes")
+	cmd.Flags().BoolVar(&withNotes, "note", false, "with --json: include the issuer's private notes and file names")
 	return cmd
 }
 
@@ -147,13 +148,12 @@ const listHeader = "SINCE\tTYPE\tSTATE\tNAME\tHASH\tASSERTION"
 // rows returns a page of a list as the rows of a table.
 func rows(page *client.AssertionPage) (rows [][]string, next string, err error) {
 	for _, a := range page.Assertions {
-		state, name := "active", ""
+		state := "active"
 		if a.Revoked {
 			state = strings.ToLower(a.Revocation)
 		}
-		if a.Metadata != nil {
-			name = shortened(a.Metadata.DisplayName)
-		}
+		title := cmp.Or(a.Metadata, &client.Metadata{}).DisplayName
+		name := shortened(cmp.Or(title, fileNameOf(&a, a.OriginalFilename)))
 		rows = append(rows, []string{a.CreatedAt.Format(cli.AnswerTime), string(a.Type), state, name,
 			fmt.Sprintf("%.12s…", a.ArtifactHash), a.ID})
 	}

@@ -44,8 +44,8 @@ func newEditCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error { return e.run(cmd, args[0]) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&e.m.DisplayName, "display-name", "", "a short title")
-	f.StringVar(&e.m.OriginalFilename, "filename", "", "the file's name, which is public")
+	f.StringVar(&e.m.DisplayName, "display-name", "", "a short title, which is public")
+	f.StringVar(&e.m.OriginalFilename, "filename", "", "the file's name, for your team; it stays on the home node")
 	f.StringVar(&e.m.Context, "context", "", "what people should know, up to 500 characters; not signed")
 	f.StringArrayVar(&e.m.Tags, "tag", nil, "a tag, replacing all existing ones; may be repeated")
 	f.StringVar(&e.m.Note, "note", "", "a note for your team; it is not shown to others, and stays on the home node")
@@ -114,6 +114,11 @@ func (e *edit) run(cmd *cobra.Command, name string) error {
 	_, home, err := issuer.Home(cmd, true)
 	if err != nil {
 		return err
+	}
+	if e.m.OriginalFilename != "" {
+		if err := checkKeepsNames(home); err != nil {
+			return err
+		}
 	}
 	return cli.Show(home, http.MethodPatch, "/assertions/"+id, patch, func(changed *client.Written) error {
 		if signed := changed.Assertion.ContextSigned; e.m.Context != "" && signed != nil && *signed {

@@ -101,7 +101,6 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 		}
 	}
 	o.AsIs, o.DryRun = a.asIs, a.dryRun
-	o.WithoutNames = a.withoutName
 	o.Consent.Copies, o.Consent.Detail = consentOf(cmd).Copies, a.detail
 	a.dryRun = false // even a dry run asks the home, and needs the API key for that
 	signer, err := newAssertionSigner(cmd, a)

@@ -89,9 +89,6 @@ func (signer *assertionSigner) explainRefusal(err error, payload *protocol.Asser
 		return err
 	}
 	fault.Hint = "You have already signed the same statement, and it is active."
-	if m := proven.Assertion.Metadata; m != nil && m.OriginalFilename != "" {
-		fault.Hint += fmt.Sprintf(" It has made the file's name, %q, public.", m.OriginalFilename)
-	}
 	file := signer.receiptFile(id)
 	if !cli.Exists(file) {
 		file = signer.keepReceipt(id, proven.Raw)

@@ -13,7 +13,6 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/internal/base/amount"
-	"mirnode/protocol"
 )
 
 func newMatchCommand() *cobra.Command {
@@ -22,9 +21,9 @@ func newMatchCommand() *cobra.Command {
 		Use:   "match FILE...",
 		Short: "Add missing names, sizes, types and content codes to your assertions about local files",
 		Long: "Hashes the files here, finds the issuer's own active assertions about them, and adds the file's name, " +
-			"its size, its type and a display name to their metadata if\n" +
-			"these are missing. Signed values are never changed. The content codes of a picture or a video, and those " +
-			"of its crops or frames, are signed and added.\n\n" +
+			"its size and its type if\n" +
+			"these are missing. The name stays at your home. Signed values are never changed. The content codes of a " +
+			"picture or a video, and those of its crops or frames, are signed and added.\n\n" +
 			"Exit code 0: each file has an assertion. 1: a file has none.",
 		Example: "  mir assertion match press/*.jpg\n  mir assertion match --dry-run photo.jpg",
 		Args:    cobra.MinimumNArgs(1),
@@ -34,6 +33,7 @@ func newMatchCommand() *cobra.Command {
 				return err
 			}
 			m.cmd, m.issuer, m.home = cmd, id.IssuerID, home
+			m.keepsNames = keepsNames(home)
 			m.signer = sync.OnceValues(func() (*assertionSigner, error) {
 				if m.dryRun {
 					return nil, nil //nolint:nilnil // a dry run signs nothing, so it asks for no passphrase
@@ -50,7 +50,7 @@ func newMatchCommand() *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive(flagNoCode, flagDetail)
 	cmd.Flags().BoolVar(&m.overwrite, "overwrite", false, "also replace existing names, sizes and types")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "only print what would change")
-	cmd.Flags().BoolVar(&m.withoutName, "no-filename", false, "do not publish the files' names")
+	cmd.Flags().BoolVar(&m.withoutName, flagNoName, false, noNameHelp)
 	return cmd
 }
 
@@ -60,6 +60,8 @@ type matching struct {
 	issuer string
 	home   *cli.Client
 	signer func() (*assertionSigner, error) // only content codes need the key
+
+	keepsNames func() (bool, error) // see the function of that name
 
 	overwrite, dryRun, withoutName bool
 }
@@ -121,6 +123,11 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 		result := matched{
 			File: a.path, Hash: a.hash, AssertionID: own.ID, Type: string(own.Type), Set: m.lacking(a, &own),
 		}
+		if !found { // the name belongs to the file, and not to one assertion
+			if result.Set.OriginalFilename, err = m.lackingName(a, &own); err != nil {
+				return false, err
+			}
+		}
 		result.Changed = !result.Set.isZero() && !m.dryRun
 		if result.Changed {
 			_, _, err := cli.Send[client.Written](m.home, http.MethodPatch, "/assertions/"+own.ID, result.Set)
@@ -152,10 +159,6 @@ func (m *matching) lacking(a *artifact, own *client.Assertion) metadataPart {
 		now = new(client.Metadata)
 	}
 	var set metadataPart
-	if !m.withoutName {
-		set.OriginalFilename = m.instead(now.OriginalFilename, a.name(protocol.MaxFilename))
-		set.DisplayName = m.instead(now.DisplayName, a.name(protocol.MaxDisplayName))
-	}
 	if own.Signed.ArtifactMimeType == "" {
 		set.ArtifactMimeType = m.instead(now.ArtifactMimeType, a.mime)
 	}
@@ -164,6 +167,21 @@ func (m *matching) lacking(a *artifact, own *client.Assertion) metadataPart {
 		set.ArtifactByteSize = &a.size
 	}
 	return set
+}
+
+// lackingName returns the name to send for a file, or "" if the home has one or must not get it.
+func (m *matching) lackingName(a *artifact, own *client.Assertion) (string, error) {
+	if m.withoutName {
+		return "", nil
+	}
+	if private, err := m.keepsNames(); !private {
+		return "", err
+	}
+	proven, _, err := askAssertion(m.home, own.ID) // a look-up has no private values
+	if err != nil {
+		return "", err
+	}
+	return m.instead(fileNameOf(&proven.Assertion, proven.OriginalFilename), a.name()), nil
 }
 
 // instead returns the value to set in the place of an existing one; "" if that stays.
@@ -205,9 +223,6 @@ func (m *metadataPart) words() string {
 	var words []string
 	if m.OriginalFilename != "" {
 		words = append(words, "name "+m.OriginalFilename)
-	}
-	if m.DisplayName != "" && m.DisplayName != m.OriginalFilename {
-		words = append(words, "display name "+m.DisplayName)
 	}
 	if m.ArtifactMimeType != "" {
 		words = append(words, "type "+m.ArtifactMimeType)

@@ -38,7 +38,7 @@ func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 		}
 		cli.Note(signer.cmd, warning, why, "the receipt contains the node's answer instead", id)
 	}
-	answer, err = withoutNote(answer)
+	answer, err = withoutPrivate(answer)
 	if err == nil {
 		err = os.MkdirAll(filepath.Dir(file), 0o700)
 	}
@@ -52,30 +52,34 @@ func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 	return file
 }
 
-// withoutNote removes the issuer's private note from an answer. An answer without one stays
-// unchanged.
-func withoutNote(answer []byte) ([]byte, error) {
+// withoutPrivate removes the issuer's note and file name from an answer about one assertion. An answer
+// without them stays byte for byte.
+func withoutPrivate(answer []byte) ([]byte, error) {
 	var members, inner map[string]json.RawMessage
 	if err := json.Unmarshal(answer, &members); err != nil {
 		return nil, cli.WrongAnswer("%w", err)
 	}
-	_, noted := members["note"]
-	delete(members, "note")
-	if json.Unmarshal(members["assertion"], &inner) == nil {
-		if _, ok := inner["note"]; ok {
-			noted = true
-			delete(inner, "note")
-			cut, err := strictjson.Marshal(inner)
-			if err != nil {
-				return nil, err
-			}
-			members["assertion"] = cut
+	changed := deletePrivate(members)
+	if json.Unmarshal(members["assertion"], &inner) == nil && deletePrivate(inner) {
+		changed = true
+		cut, err := strictjson.Marshal(inner)
+		if err != nil {
+			return nil, err
 		}
+		members["assertion"] = cut
 	}
-	if !noted {
+	if !changed {
 		return answer, nil
 	}
 	return strictjson.Marshal(members)
+}
+
+// deletePrivate deletes the members that only the issuer may see, and reports whether there were any.
+func deletePrivate(members map[string]json.RawMessage) bool {
+	before := len(members)
+	delete(members, "note")
+	delete(members, "originalFilename")
+	return len(members) < before
 }
 
 // noteReceipts says how to verify the receipts of the assertions that were made.

@@ -78,12 +78,7 @@ func (signer *assertionSigner) metadata(a *artifact) metadataPart {
 	if signer.flags.unsignedContext {
 		m.Context = signer.flags.context
 	}
-	if !signer.flags.withoutName {
-		m.OriginalFilename = a.name(protocol.MaxFilename)
-		if m.DisplayName == "" {
-			m.DisplayName = a.name(protocol.MaxDisplayName)
-		}
-	}
+	m.OriginalFilename = a.name()
 	return m
 }
 
@@ -98,6 +93,9 @@ func (signer *assertionSigner) request(
 		return nil, nil, cli.WithoutCode(err)
 	}
 	if err := m.check(); err != nil {
+		return nil, nil, err
+	}
+	if err := signer.protectName(&m); err != nil {
 		return nil, nil, err
 	}
 	signed, err := signer.sign(payload)

@@ -90,6 +90,9 @@ func (signer *assertionSigner) signedBeforeDomain() (*client.AssertionPage, erro
 		for i := range page.Assertions {
 			if one := &page.Assertions[i]; checklist.SignedBeforeDomain(one) {
 				one.Note = "" // it is for the team, and not for the output
+				if cli.WantsJSON(signer.cmd) {
+					one.OriginalFilename = ""
+				}
 				early.Assertions = append(early.Assertions, *one)
 			}
 		}

@@ -28,7 +28,8 @@ type assertionSigner struct {
 	home        *cli.Client
 	key         keyfile.SigningKey
 	fingerprint string
-	receipts    []string // the files of the assertions that were printed as text
+	keepsNames  func() (bool, error) // see the function of that name
+	receipts    []string             // the files of the assertions that were printed as text
 }
 
 // newAssertionSigner reads the identity and its key. It asks for a passphrase before anything that
@@ -49,7 +50,9 @@ func newAssertionSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigne
 		return nil, err
 	}
 	fingerprint, err := key.Fingerprint()
-	return &assertionSigner{cmd: cmd, flags: flags, id: id, home: home, key: key, fingerprint: fingerprint}, err
+	return &assertionSigner{
+		cmd: cmd, flags: flags, id: id, home: home, key: key, fingerprint: fingerprint, keepsNames: keepsNames(home),
+	}, err
 }
 
 // artifacts reads all files before the first assertion is made, so that a wrong name fails early.
@@ -107,7 +110,6 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 		return err
 	}
 	if !signer.flags.dryRun {
-		signer.noteName(request.OriginalFilename)
 		signer.warnOfContradiction(payload)
 	}
 	if !signer.flags.dryRun && kind == protocol.NotIssuedBy {
@@ -203,7 +205,7 @@ func (signer *assertionSigner) submit(path string, request any, id string) (*cli
 // keep saves the receipt of an assertion. It returns the home's answer without the private note,
 // and the receipt's file.
 func (signer *assertionSigner) keep(raw []byte, id string) ([]byte, string, error) {
-	answer, err := withoutNote(raw)
+	answer, err := withoutPrivate(raw)
 	if err != nil {
 		return nil, "", err
 	}

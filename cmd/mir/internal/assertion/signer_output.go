@@ -70,13 +70,6 @@ func (signer *assertionSigner) printCreated(
 	return page.Print()
 }
 
-// noteName says which name of a file has become public, if any. The JSON has it among the metadata.
-func (signer *assertionSigner) noteName(name string) {
-	if name != "" && !cli.WantsJSON(signer.cmd) {
-		cli.Note(signer.cmd, "The file's name, %q, is public too. To sign a file without its name, add --no-filename.", name)
-	}
-}
-
 // printDry prints what would be signed and sent.
 func (signer *assertionSigner) printDry(path, file, id string, payload json.RawMessage, request any) error {
 	body, err := strictjson.Marshal(request)

@@ -31,8 +31,8 @@ func newSupersedeCommand() *cobra.Command {
 		Short: "Replace an assertion with another one about the same file",
 		Long: "Creates a new assertion and ends the old one in a single step, so exactly one of them is active\n" +
 			"at any time. Values for which you give no flag stay the same. If you give FILE, the command\n" +
-			"publishes its type and size, but never reads a name from it. It must be the same file. An edited\n" +
-			"version is a different file, so sign a new assertion about it and revoke the old one if necessary.\n\n" +
+			"publishes its type and size. It must be the same file. An edited version is a different\n" +
+			"file, so sign a new assertion about it and revoke the old one if necessary.\n\n" +
 			"The new assertion keeps the codes of the old one. If it turns a claim into a denial, a dispute or a\n" +
 			"label, give FILE, so that its keypoints or its sound codes are published again. Also give FILE if the\n" +
 			"old assertion was signed while its key was stolen, because its codes then no longer count.",
@@ -51,7 +51,7 @@ func newSupersedeCommand() *cobra.Command {
 		},
 	}
 	a.addFlags(cmd)
-	cmd.Flags().Lookup("display-name").Usage = "a short title (default: unchanged)"
+	cmd.Flags().Lookup("display-name").Usage = "a short title, which is public (default: unchanged)"
 	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion (default: unchanged)")
 	cmd.Flags().StringVar(&a.link, "link", "",
 		`the address of the original or of your correction, or "" for none (default: unchanged)`)
@@ -73,7 +73,8 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 		return err
 	}
 	unchanged := record.KeyFingerprint == signer.fingerprint && sameContent(record, before, draft, &beside)
-	if unchanged && !checklist.SignedBeforeDomain(&before.Assertion) {
+	dropsName := signer.flags.withoutName && beside.OriginalFilename != ""
+	if unchanged && !dropsName && !checklist.SignedBeforeDomain(&before.Assertion) {
 		return cli.WithHint("say what to change: the new assertion would be the same as the old one",
 			"For example: mir assertion supersede "+id+" --context TEXT. To end it without a new one: mir assertion "+
 				"revoke "+id)
@@ -144,8 +145,7 @@ func unchangedSuccessor(
 }
 
 // successor returns the flags and the artifact of the assertion that replaces an old one: the old
-// values, unless flags or the file change them. It takes no name from the file, because the signer may
-// have withheld that name.
+// values, unless flags or the file change them. The home keeps the file's name.
 func (signer *assertionSigner) successor(
 	record *protocol.Assertion, before *client.ProvenAssertion, files []string,
 ) (*protocol.AssertionPayload, metadataPart, *artifact, error) {
@@ -194,9 +194,6 @@ func (signer *assertionSigner) overlay(p *protocol.AssertionPayload, m *metadata
 	}
 	if given("tag") {
 		m.Tags = f.tags
-	}
-	if f.withoutName {
-		m.OriginalFilename = ""
 	}
 	return nil
 }
