@@ -19,14 +19,19 @@ import (
 	"mirnode/cmd/mir/internal/log"
 )
 
+// choiceOfNode describes cli.ReadContext.
+const choiceOfNode = "A command asks the first node that is named, in this order, or else " + cli.DefaultNode + ":\n" +
+	"  To act for an issuer:             --node, the identity's home, MIR_NODE\n" +
+	"  To check a file, claim or proof:  your own mirror, --node, MIR_NODE, a link's node\n" +
+	"  For anything else:                --node, MIR_NODE, the identity's home\n" +
+	"The identity is " + cli.DefaultIdentity + " in this folder, unless --identity or MIR_IDENTITY names another."
+
 // newRootCommand builds the whole command tree.
 func newRootCommand(s cli.Streams) *cobra.Command {
 	root := &cobra.Command{
-		Use:   "mir",
-		Short: "MIR node and tools: signed claims, anchored in DNS",
-		Long: "Commands ask the node that --node or MIR_NODE names, by default " + cli.DefaultNode + ".\n" +
-			"A command that acts for an issuer asks the issuer's home node, which it takes from --node, the\n" +
-			"identity (issuer.json) or MIR_NODE, in that order.\n\n" + conventions,
+		Use:           "mir",
+		Short:         "MIR node and tools: signed claims, anchored in DNS",
+		Long:          choiceOfNode + "\n\n" + conventions,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Annotations:   map[string]string{cli.GroupAnnotation: "yes"},

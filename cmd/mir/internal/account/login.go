@@ -94,7 +94,7 @@ func NewLoginCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: runLogin,
 	}
-	cli.AddNodeFlags(cmd)
+	cli.AddNodeFlags(cmd, cli.AsksAnyNode)
 	return cmd
 }
 

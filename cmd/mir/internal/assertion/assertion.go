@@ -62,7 +62,7 @@ func newGetCommand() *cobra.Command {
 			}
 			// the proof is kept and passed on, so it must not contain the private values
 			if withNote || !cli.WantsJSON(cmd) {
-				if err := maybeAPIKey(cmd, node); err != nil {
+				if err := node.OfferAPIKeyToRead(); err != nil {
 					return err
 				}
 			}
@@ -94,11 +94,10 @@ func newGetCommand() *cobra.Command {
 	return cmd
 }
 
-// addReadFlags adds the flags that choose the node to read from.
+// addReadFlags adds the flags that choose the node for a look-up.
 func addReadFlags(cmd *cobra.Command) {
-	issuer.AddIdentityFlag(cmd)
-	cli.AddReaderFlags(cmd)
-	cmd.Flags().String(cli.FlagAPIKeyFile, "", issuer.APIKeyUsage)
+	cli.AddReaderFlags(cmd, cli.LooksUp)
+	cli.AddAPIKeyFlags(cmd)
 }
 
 func newListCommand() *cobra.Command {
@@ -119,12 +118,12 @@ func newListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node, err := id.Reader(cmd)
+			node, err := cli.NewReader(cmd)
 			if err != nil {
 				return err
 			}
 			if withNotes || !cli.WantsJSON(cmd) { // the table shows the files' names, if it can get them
-				if err := maybeAPIKey(cmd, node); err != nil && withNotes {
+				if err := node.OfferAPIKeyToRead(); err != nil && withNotes {
 					return err
 				}
 			}
@@ -135,8 +134,9 @@ func newListCommand() *cobra.Command {
 			return nil
 		},
 	}
-	addReadFlags(cmd)
-	cmd.Flags().String(issuer.FlagIssuer, "", "the issuer (default: the one that is set up here)")
+	cli.AddReaderFlags(cmd, cli.AsksAnyNode)
+	cli.AddAPIKeyFlags(cmd)
+	cmd.Flags().String(cli.FlagIssuer, "", "the issuer (default: the one that is set up here)")
 	list.AddFlags(cmd)
 	cmd.Flags().BoolVar(&withNotes, "note", false, "with --json: include the issuer's private notes and file names")
 	return cmd

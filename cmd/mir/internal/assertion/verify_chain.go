@@ -20,8 +20,7 @@ const flagNetwork = "network"
 // named one, or the answer was fetched by its ID. With a given key, no requests are made about a file.
 func nodeToAsk(cmd *cobra.Command, keys *keysource.LogKeys, name string) (*cli.Client, error) {
 	_, notID := assertionArgument(name)
-	named := cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != cli.DefaultNode || cli.HasOwnMirror(cmd)
-	if notID != nil && (!named || keys.Given != nil) {
+	if notID != nil && (!cli.NamesNode(cmd) || keys.Given != nil) {
 		return nil, nil
 	}
 	return cli.NewReader(cmd)

@@ -55,7 +55,7 @@ func newVerifyCommand() *cobra.Command {
 		},
 	}
 	cli.AddRetryFlagWithDefault(cmd, log.Patience)
-	cli.AddNodeListFlags(cmd)
+	cli.AddNodeListFlags(cmd, cli.AsksAnyNode)
 	keysource.AddLogKeyFlags(cmd)
 	return cmd
 }

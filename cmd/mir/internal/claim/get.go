@@ -36,7 +36,7 @@ func newClaimGetCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&verify, "verify", false, "verify the claim here")
-	cli.AddReaderFlags(cmd)
+	cli.AddReaderFlags(cmd, cli.LooksUp)
 	keysource.AddFlags(cmd)
 	return cmd
 }

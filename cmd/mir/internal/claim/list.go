@@ -62,7 +62,7 @@ func newClaimListCommand() *cobra.Command {
 		cmd.Flags().String(f.name, "", f.usage)
 	}
 	list.AddFlags(cmd)
-	cli.AddReaderFlags(cmd)
+	cli.AddReaderFlags(cmd, cli.LooksUp)
 	return cmd
 }
 

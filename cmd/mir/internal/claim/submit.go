@@ -2,7 +2,6 @@ package claim
 
 import (
 	"bufio"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,7 +13,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 )
@@ -40,7 +38,7 @@ func newClaimSubmitCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := addAPIKey(cmd, node); err != nil {
+			if err := node.OfferAPIKey(); err != nil { // only nodes that take claims from partners alone need one
 				return err
 			}
 			name := cli.InputArgument(args)
@@ -63,24 +61,9 @@ func newClaimSubmitCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "treat the input as a list, even if it has only one claim")
-	cli.AddNodeFlags(cmd)
-	issuer.AddIdentityFlag(cmd)
-	cmd.Flags().String(cli.FlagAPIKeyFile, "", issuer.APIKeyUsage)
+	cli.AddNodeFlags(cmd, cli.AsksAnyNode)
+	cli.AddAPIKeyFlags(cmd)
 	return cmd
-}
-
-// addAPIKey adds the API key that is named, or set up for this node. Only nodes that take claims from
-// partners alone need one, so one that is set up and cannot be read is only a warning.
-func addAPIKey(cmd *cobra.Command, node *cli.Client) error {
-	err := issuer.WithAPIKey(cmd, node)
-	named := cmd.Flags().Changed(cli.FlagAPIKeyFile) || cmd.Flags().Changed(issuer.FlagIdentity) ||
-		cli.Getenv(cmd, cli.EnvAPIKey) != ""
-	if err == nil || named || errors.Is(err, cli.ErrInterrupted) {
-		return err
-	}
-	node.APIKey = ""
-	cli.Note(cmd, "warning: the request was sent without the API key: %s", cli.FaultOf(err).Message)
-	return nil
 }
 
 func submitOne(cmd *cobra.Command, node *cli.Client, in io.Reader, name string) error {

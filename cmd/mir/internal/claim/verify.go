@@ -77,7 +77,7 @@ func newClaimVerifyCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "read one claim per line, and write one result per line")
 	cmd.Flags().BoolVar(&details, "details", false, "with --ndjson: also print the line number, the error and the hint")
-	cli.AddReaderFlags(cmd)
+	cli.AddReaderFlags(cmd, cli.LooksUp)
 	keysource.AddFlags(cmd)
 	cmd.Flags().Duration("max-age", 0, "reject claims whose timestamp is older, such as 24h (CLAIM_EXPIRED)")
 	cmd.Flags().String("expect-domain", "", "reject the claims of any other domain (DOMAIN_MISMATCH)")

@@ -25,24 +25,8 @@ import (
 	"mirnode/protocol"
 )
 
-const (
-	// FlagNode names the node that a command asks.
-	FlagNode = "node"
-	// EnvNode is the variable for FlagNode.
-	EnvNode = "MIR_NODE"
-	// DefaultNode is a node on this machine.
-	DefaultNode = "http://127.0.0.1:8080"
-
-	// maxAnswerBytes bounds a node's answer: a page of 200 claims of 16 KiB, twice.
-	maxAnswerBytes = 8 << 20
-)
-
-// AddNodeFlags gives a command the flags that NewClient reads.
-func AddNodeFlags(cmd *cobra.Command) {
-	cmd.Flags().String(FlagNode, DefaultNode, "URL or domain of the node (env "+EnvNode+"; the flag takes precedence)")
-	AddRetryFlag(cmd)
-	AddCAFlag(cmd)
-}
+// maxAnswerBytes bounds a node's answer: a page of 200 claims of 16 KiB, twice.
+const maxAnswerBytes = 8 << 20
 
 // Client sends a command's requests to one node.
 type Client struct {
@@ -54,19 +38,19 @@ type Client struct {
 	// APIKeyFile is where APIKey was read; "" if it is in the environment.
 	APIKeyFile string
 	Linked     bool          // Base comes from a look-up link, not from a flag
-	Public     bool          // for public data: if the API key is refused, the request is repeated without it
 	Patience   time.Duration // how long each request may wait; --retry-for sets it
-	// IdentityFolder is the folder of the issuer whose home the node is; "" for none.
-	IdentityFolder string
 
 	cmd         *cobra.Command
 	contacts    *contacts
+	context     *Context      // nil unless the command's context has chosen the node
 	nodes       *nearby.Nodes // nil unless a reader has named several
+	public      bool          // if the API key is refused, the request is repeated without it
+	asksOwnKey  bool          // the client is a copy for the question of OwnKey, which must not cause another
 	isOwnMirror bool          // the user has declared Base to be their mirror
 	isReader    bool          // the command only reads, so a new and empty node would not help
 	// How errors describe a node that does not answer; "" for the node at Base.
 	what, shown, hint string
-	From              string // the identity file that names Base; "" if something else does
+	identityFolder    string // of the issuer whose home the node is; "" for none
 }
 
 // NewHTTPClient returns a client for an address that the user has named, which need not be public. It
@@ -124,10 +108,13 @@ type Answer struct {
 }
 
 // Ask sends a request. It waits and repeats it as [Client.Policy] says.
-// An error means that there is no answer, and ends the program with exit code 3.
+// An error means that there is no answer, which gives exit code 3, or that [Client.BeforeWriting] has failed.
 func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, error) {
 	if c.Several() {
 		return c.askSeveral(method, path, contentType, body)
+	}
+	if err := c.guard(method, path); err != nil {
+		return nil, err
 	}
 	node, err := c.Node()
 	if err != nil {
@@ -149,7 +136,7 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 		c.Wrote()
 	}
 	keyRefused := answer.Refuses(http.StatusUnauthorized) || answer.Refuses(http.StatusForbidden)
-	if keyRefused && c.Public && c.APIKey != "" {
+	if keyRefused && c.public && c.APIKey != "" {
 		c.APIKey = ""
 		Note(c.cmd, "warning: %s refuses the API key (%s): continuing without it", c.Base.Host, answer.Reason())
 		return c.Ask(method, path, contentType, body)
@@ -282,12 +269,3 @@ const AnswerTime = "2006-01-02T15:04:05.000Z"
 
 // JoinChannels names the channels in which a key was found.
 func JoinChannels(channels []protocol.Channel) string { return strings.Join(Words(channels), " and ") }
-
-// FlagAPIKeyFile names the file of an issuer's API key.
-const FlagAPIKeyFile = "api-key-file" //nolint:gosec // the name of a flag
-
-// EnvAPIKey contains the API key itself.
-const EnvAPIKey = "MIR_API_KEY" //nolint:gosec // the name of a variable
-
-// EnvIdentity names issuer.json.
-const EnvIdentity = "MIR_IDENTITY"

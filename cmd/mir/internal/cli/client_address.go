@@ -16,39 +16,20 @@ import (
 
 // This file turns an address into a client. An address is a URL, a domain, or a list of them with commas.
 
-// NewClient returns a client of the one node that --node or MIR_NODE names.
-func NewClient(cmd *cobra.Command) (*Client, error) {
-	return NewClientOf(cmd, Setting(cmd, FlagNode, EnvNode))
-}
-
-// NamesNode reports whether the user has chosen a node or a mirror, by a flag or a variable.
-func NamesNode(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed(FlagNode) || Getenv(cmd, EnvNode) != "" || HasOwnMirror(cmd)
-}
-
-// NewReader returns the client for a command that only reads public data. If several nodes are named,
-// each request goes to the best one, without credentials, and Base is the node that answered last. A
-// declared mirror takes the place of all nodes.
-func NewReader(cmd *cobra.Command) (*Client, error) {
-	if HasOwnMirror(cmd) {
-		return OwnMirror(cmd)
-	}
-	if list := Setting(cmd, FlagNode, EnvNode); strings.Contains(list, ",") {
-		return chooseAmong(cmd, list)
-	}
-	c, err := NewClient(cmd)
-	if err != nil {
-		return nil, err
-	}
-	c.isReader = true
-	return c, nil
-}
-
 // NewClientOf returns a client of the one node at an address. The user chose it, so a URL may lead to
 // any network. A domain whose node cannot be found gives exit code 3, and other errors are misuse.
 func NewClientOf(cmd *cobra.Command, address string) (*Client, error) {
+	source := "the address"
+	if context := ReadContext(cmd); slices.Contains(SplitNodes(context.Node), address) {
+		source = context.nodeSource()
+	}
+	return newClientAt(cmd, address, source)
+}
+
+// newClientAt is NewClientOf. Its errors name source as the place where the user has written the address.
+func newClientAt(cmd *cobra.Command, address, source string) (*Client, error) {
 	if strings.Contains(address, ",") {
-		return nil, WithHint("this command works with one node, and "+sourceOf(cmd, address)+" names several",
+		return nil, WithHint("this command works with one node, and "+source+" names several",
 			"Give the URL or the domain of that node with --"+FlagNode+".")
 	}
 	c, _, err := newUnaddressed(cmd)
@@ -63,7 +44,7 @@ func NewClientOf(cmd *cobra.Command, address string) (*Client, error) {
 		}
 	}
 	if c.Base, err = nodeURL(address); err != nil {
-		return nil, fmt.Errorf("%s %w", sourceOf(cmd, address), err)
+		return nil, fmt.Errorf("%s %w", source, err)
 	}
 	return c, nil
 }
@@ -78,15 +59,10 @@ func SplitNodes(addresses ...string) (names []string) {
 	return names
 }
 
-// sourceOf says where the user has written an address, for an error.
-func sourceOf(cmd *cobra.Command, address string) string {
-	switch {
-	case cmd.Flags().Changed(FlagNode):
-		return "--" + FlagNode
-	case strings.Contains(Getenv(cmd, EnvNode), address):
-		return EnvNode
-	}
-	return "the address"
+// IsAt reports whether a URL has the scheme and the host of the client's node.
+func (c *Client) IsAt(address string) bool {
+	u, err := url.Parse(address)
+	return address != "" && err == nil && u.Scheme == c.Base.Scheme && strings.EqualFold(u.Host, c.Base.Host)
 }
 
 // find returns the URL of a domain's node. It looks each domain up once in a run.

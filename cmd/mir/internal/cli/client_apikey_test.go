@@ -22,7 +22,7 @@ func TestAPIKeyStaysWithItsNode(t *testing.T) {
 	defer node.Close()
 	cmd := &cobra.Command{}
 	cmd.SetContext(t.Context())
-	AddNodeFlags(cmd)
+	AddNodeFlags(cmd, AsksAnyNode)
 	for _, test := range []struct {
 		key           string
 		status, asked int

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/internal/base/address"
 )
 
@@ -16,7 +17,12 @@ type contacts struct {
 	answered  sync.Map   // the hosts that have answered
 	confirmed sync.Map   // the URLs at which GET /node has succeeded
 	warned    sync.Map   // the hosts that got a credential without TLS
+	announced sync.Map   // the hosts for which the command has said whom it acts for
+	unchecked sync.Map   // the hosts that cannot say whose API key they get, once the user is warned
 	noting    sync.Mutex // keeps the notes of parallel requests apart
+
+	asking  sync.Mutex                      // guards ownKeys, and is held while a node is asked
+	ownKeys map[keyAtNode]*client.OwnAPIKey // nil values for nodes that cannot tell
 }
 
 type contactsKey struct{}

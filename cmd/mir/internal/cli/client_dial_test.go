@@ -28,7 +28,7 @@ func TestRetryForOutlastsARestart(t *testing.T) {
 	address := proctest.FreeAddress(t).String()
 	_ = server.Listener.Close()
 	cmd := &cobra.Command{}
-	AddNodeFlags(cmd)
+	AddNodeFlags(cmd, AsksAnyNode)
 	cmd.SetContext(t.Context())
 	cmd.SetErr(onWrite(sync.OnceFunc(func() { // the command says that it is waiting
 		listener, err := net.Listen("tcp", address)
@@ -59,7 +59,7 @@ func TestRetryForOutlastsARestart(t *testing.T) {
 
 func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
 	cmd, notes := &cobra.Command{}, new(strings.Builder)
-	AddNodeFlags(cmd)
+	AddNodeFlags(cmd, AsksAnyNode)
 	cmd.SetContext(t.Context())
 	cmd.SetErr(notes)
 	if err := cmd.Flags().Set("retry-for", "1s"); err != nil {

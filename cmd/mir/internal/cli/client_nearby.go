@@ -16,23 +16,9 @@ import (
 
 // This file lets a command that only reads name several nodes.
 
-// AddReaderFlags gives a command the flags that NewReader reads.
-func AddReaderFlags(cmd *cobra.Command) {
-	AddNodeListFlags(cmd)
-	AddOwnMirrorFlag(cmd)
-}
-
-// AddNodeListFlags gives a command the flags with which NewReader chooses among nodes, but not
-// --own-mirror. Use it for a question that a mirror cannot answer.
-func AddNodeListFlags(cmd *cobra.Command) {
-	AddNodeFlags(cmd)
-	cmd.Flags().Lookup(FlagNode).Usage = "URL or domain of the node, or several with commas between them (env " +
-		EnvNode + "; the flag takes precedence)"
-	annotate(cmd, FlagNode, takesList)
-}
-
-// chooseAmong returns a client that sends each request to the best node of a list.
-func chooseAmong(cmd *cobra.Command, list string) (*Client, error) {
+// chooseAmong returns a client that sends each request to the best node of a list. Errors name
+// source as the place where the user has written the list.
+func chooseAmong(cmd *cobra.Command, list, source string) (*Client, error) {
 	if cmd.Flags().Changed(FlagAPIKeyFile) || Flag(cmd, "note") == "true" {
 		return nil, WithHint("an API key is sent only to its own node, and several nodes are named",
 			"Name only that node with --"+FlagNode+".")
@@ -48,7 +34,7 @@ func chooseAmong(cmd *cobra.Command, list string) (*Client, error) {
 	c.HTTP.Timeout = nearby.Timeout
 	c.HTTP.CheckRedirect = refuseRedirect
 	if c.nodes, err = nearby.New(list, c.HTTP, settings); err != nil {
-		return nil, fmt.Errorf("%s: %w", sourceOf(cmd, list), err)
+		return nil, fmt.Errorf("%s: %w", source, err)
 	}
 	// An empty question sets Base to the fastest node.
 	_, err = AskAny(c, func(*Client) (nearby.Reply[bool], error) { return nearby.Reply[bool]{}, nil })

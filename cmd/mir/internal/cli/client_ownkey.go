@@ -8,20 +8,55 @@ import (
 	"mirnode/client"
 )
 
-// OwnKey asks the node whose API key the client has. It returns nil for a node before 1.0, which cannot
-// tell.
+type keyAtNode struct{ key, node string }
+
+// OwnKey returns whose API key the client has. It asks the node only once in a run. It returns nil for a
+// node before 1.0, which cannot tell.
 func (c *Client) OwnKey() (*client.OwnAPIKey, error) {
-	key, _, err := Get[client.OwnAPIKey](c, "/api-key")
-	switch {
-	case err != nil && lacksRoute(FaultOf(err).Refusal):
-		return nil, nil //nolint:nilnil // see above
-	case err != nil:
+	c.contacts.asking.Lock()
+	defer c.contacts.asking.Unlock()
+	question := keyAtNode{c.APIKey, c.Base.String()}
+	if key, asked := c.contacts.ownKeys[question]; asked {
+		return key, nil
+	}
+	key, err := c.askOwnKey()
+	if err != nil {
+		return nil, err
+	}
+	if c.contacts.ownKeys == nil {
+		c.contacts.ownKeys = map[keyAtNode]*client.OwnAPIKey{}
+	}
+	c.contacts.ownKeys[question] = key
+	return key, nil
+}
+
+func (c *Client) askOwnKey() (*client.OwnAPIKey, error) {
+	asker := *c
+	asker.public = false // the question makes no sense without the key
+	asker.asksOwnKey = true
+	key, _, err := Get[client.OwnAPIKey](&asker, "/api-key")
+	if err != nil {
+		if refusal := FaultOf(err).Refusal; refusal != nil && refusal.Status == http.StatusNotFound {
+			return nil, nil //nolint:nilnil // the node lacks the route
+		}
 		return nil, err
 	}
 	if key.IssuerID, err = IssuerArgument(key.IssuerID); err != nil {
 		return nil, WrongAnswer("%w", err)
 	}
 	return key, nil
+}
+
+// ownKeyOrWarning is OwnKey, but it warns once in a run if the node cannot tell.
+func (c *Client) ownKeyOrWarning() (*client.OwnAPIKey, error) {
+	key, err := c.OwnKey()
+	if key != nil || err != nil {
+		return key, err
+	}
+	if _, warned := c.contacts.unchecked.LoadOrStore(c.Base.Host, true); !warned {
+		c.note("warning: %s runs an older version, so the command cannot check whose API key this is.", c.Base.Host)
+	}
+	return nil, nil //nolint:nilnil // as with OwnKey
 }
 
 // HasScope reports whether the client's API key has a scope, and whether the node has said so. It is
@@ -41,7 +76,7 @@ func (c *Client) HasScope(scope string) (has, known bool) {
 func (c *Client) judgeKey(fault *Fault) {
 	// Unless the node says otherwise, a key that needs a new one beside it cannot create that one.
 	fault.needsOtherKey = strings.Contains(fault.Hint, commandOfRoute["POST /issuers/*/api-keys"])
-	gaveKey := c != nil && c.APIKey != "" && c.cmd.Flags().Changed(FlagAPIKeyFile)
+	gaveKey := c != nil && !c.asksOwnKey && c.APIKey != "" && c.cmd.Flags().Changed(FlagAPIKeyFile)
 	if !gaveKey || fault.Refusal.Status != http.StatusForbidden || !strings.Contains(fault.Hint, "mir issuer ") {
 		return
 	}

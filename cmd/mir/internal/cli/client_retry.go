@@ -141,7 +141,10 @@ func outcomeOf(err error) retry.Outcome {
 
 // AnswerLost reports whether an error of a [Client] leaves it open if the node has carried out the
 // request.
-func AnswerLost(err error) bool { return isLost(outcomeOf(err)) }
+func AnswerLost(err error) bool {
+	_, notSent := errors.AsType[notSentError](err)
+	return !notSent && isLost(outcomeOf(err))
+}
 
 // isLost reports whether an attempt may have reached the node without getting an answer.
 func isLost(o retry.Outcome) bool {

@@ -40,9 +40,8 @@ func (c *Client) Unreachable(err error) error {
 				" names other resolvers, as `mir cluster env` does."
 		}
 	}
-	if c.From != "" && !wrongTLS {
-		hint = fmt.Sprintf("It is the issuer's home, as %s says. If its URL has changed, run `mir issuer move --%s "+
-			"URL`. If it has closed, `mir issuer migrate` takes the issuer to another home.", c.From, FlagNode)
+	if about := c.homeHint(); about != "" && !wrongTLS {
+		hint = about
 	}
 	what, where := "the node", c.Base.Redacted()
 	if c.what != "" {
@@ -52,6 +51,27 @@ func (c *Client) Unreachable(err error) error {
 		where = c.shown
 	}
 	return Unreachable(noAnswerError{WithHint(fmt.Sprintf("%s %s %s", what, where, problem), hint), err})
+}
+
+// homeHint returns the hint about a silent node that depends on the identity's home, or "" if there is none.
+func (c *Client) homeHint() string {
+	if c.context == nil || c.context.File.Node == "" {
+		return ""
+	}
+	home, path := c.context.File.Node, c.context.File.path
+	switch {
+	case c.context.kind == LooksUp && c.context.NodeFrom == FromDefault && !c.context.AsksHome():
+		return fmt.Sprintf("To ask your issuer's home, which then learns what you are checking, add --%s %s. For "+
+			"private look-ups, start `mir mirror`.", FlagNode, ShellQuote(home))
+	case c.context.kind == LooksUp || !c.context.AsksHome():
+		return ""
+	}
+	hint := fmt.Sprintf("It is the issuer's home, as %s says. If its URL has changed, run `mir issuer move --%s "+
+		"URL`. ", path, FlagNode)
+	if c.context.kind == AsksAnyNode {
+		return hint + "This command also works at any other node, which you can name with --" + FlagNode + "."
+	}
+	return hint + "If it has closed, `mir issuer migrate` takes the issuer to another home."
 }
 
 // settingsHint names the node in this machine's settings if the command has asked the default address. It returns ""

@@ -128,10 +128,10 @@ func (c *Client) notePublication(ctx context.Context) {
 // firstNoPeersNote reports whether the issuer has yet to hear that its home has no peers, and remembers
 // that it has now.
 func (c *Client) firstNoPeersNote() bool {
-	if c.IdentityFolder == "" {
+	if c.identityFolder == "" {
 		return false
 	}
-	file, err := os.OpenFile(filepath.Join(c.IdentityFolder, noPeersFile), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	file, err := os.OpenFile(filepath.Join(c.identityFolder, noPeersFile), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err == nil {
 		_ = file.Close() // it is empty
 	}

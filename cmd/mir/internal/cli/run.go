@@ -1,5 +1,6 @@
 // Package cli holds what the commands of mir share: streams and exit codes, errors with hints,
-// input and output, common flags, and the client of a node.
+// input and output, common flags, the choice of node, issuer and API key ([ReadContext]), and the
+// client of a node.
 package cli
 
 import (

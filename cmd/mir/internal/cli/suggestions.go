@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/secret"
@@ -17,14 +16,13 @@ import (
 
 // repeatedFlags say on which node, settings and issuer a command acts.
 var repeatedFlags = []string{
-	"config", flagOperator, "identity", "issuer", FlagAPIKeyFile, FlagNode, FlagOwnMirror, FlagCAFile,
+	"config", flagOperator, FlagIdentity, FlagIssuer, FlagAPIKeyFile, FlagNode, FlagOwnMirror, FlagCAFile,
 }
 
 // The annotations of flags.
 const (
 	otherMeaning = "other-meaning"
 	takesList    = "takes-list" // a --node that can name several
-	needsHome    = "needs-home" // a --node that must be the issuer's home
 )
 
 // MarkOtherMeaning keeps suggestions from repeating flags that mean something else for this command than for
@@ -35,9 +33,10 @@ func MarkOtherMeaning(cmd *cobra.Command, names ...string) {
 	}
 }
 
-// MarkHome says that a command's --node must be the issuer's home. A suggestion of that command does not get
-// the --node of one that works at any node.
-func MarkHome(cmd *cobra.Command) { annotate(cmd, FlagNode, needsHome) }
+func hasOtherMeaning(cmd *cobra.Command, name string) bool {
+	flag := cmd.Flags().Lookup(name)
+	return flag != nil && flag.Annotations[otherMeaning] != nil
+}
 
 func annotate(cmd *cobra.Command, flag, annotation string) {
 	if err := cmd.Flags().SetAnnotation(flag, annotation, []string{"true"}); err != nil {
@@ -62,13 +61,17 @@ func Suggested(cmd *cobra.Command, text string, more ...string) string {
 	return withFlags(cmd, text, givenFlags(cmd, more))
 }
 
-// Suggested adds the user's flags to the commands that a text suggests. It also names the client's node if a
-// link or the identity has chosen it, because the suggested command would ask another.
+// Suggested adds the user's flags to the commands that a text suggests. If a link or the identity has chosen
+// the client's node, it also names that node for each command that would ask another.
 func (c *Client) Suggested(text string) string {
 	given := givenFlags(c.cmd, nil)
-	byIdentity := c.From != "" && Getenv(c.cmd, EnvNode) != c.Base.String()
-	if c.Linked || byIdentity {
-		given = append(without(given, FlagNode), givenFlag{FlagNode, c.Base.String()})
+	node := givenFlag{name: FlagNode, value: c.Base.String()}
+	switch {
+	case c.Linked:
+		given = append(without(given, FlagNode), node)
+	case c.context != nil && c.context.NodeFrom == FromIdentity && c.context.variableNode != node.value:
+		node.onlyLookUps = c.context.variableNode == ""
+		given = append(given, node)
 	}
 	return withFlags(c.cmd, text, given)
 }
@@ -81,7 +84,10 @@ func (page *Page) Suggested(text string) string {
 	return text
 }
 
-type givenFlag struct{ name, value string }
+type givenFlag struct {
+	name, value string
+	onlyLookUps bool // other commands come to the same value without the flag
+}
 
 func without(given []givenFlag, name string) []givenFlag {
 	return slices.DeleteFunc(given, func(flag givenFlag) bool { return flag.name == name })
@@ -89,17 +95,13 @@ func without(given []givenFlag, name string) []givenFlag {
 
 func givenFlags(cmd *cobra.Command, more []string) (given []givenFlag) {
 	for _, name := range slices.Concat(repeatedFlags, more) {
-		flag := cmd.Flags().Lookup(name)
-		if flag == nil || !flag.Changed || flag.Annotations[otherMeaning] != nil {
+		value, isGiven := givenValue(cmd, name)
+		if !isGiven || hasOtherMeaning(cmd, name) {
 			continue
-		}
-		value := flag.Value.String()
-		if list, isList := flag.Value.(pflag.SliceValue); isList {
-			value = strings.Join(list.GetSlice(), ",")
 		}
 		hasSecret := secret.Blank(value) != value || password.MatchString(value)
 		if value != "" && !hasSecret { // commands refuse the other values, but may still print a hint
-			given = append(given, givenFlag{name, value})
+			given = append(given, givenFlag{name: name, value: value})
 		}
 	}
 	return given
@@ -152,7 +154,7 @@ func flagsFor(cmd, target *cobra.Command, rest string, given []givenFlag) (flags
 		return ""
 	}
 	for _, one := range given {
-		if one.name == "issuer" && len(named) == 0 && strings.HasSuffix(target.Use, "[ISSUER-ID]") {
+		if one.name == FlagIssuer && len(named) == 0 && strings.HasSuffix(target.Use, "[ISSUER-ID]") {
 			flags += " " + ShellQuote(one.value)
 			continue
 		}
@@ -160,8 +162,11 @@ func flagsFor(cmd, target *cobra.Command, rest string, given []givenFlag) (flags
 		if flag == nil || flag.Annotations[otherMeaning] != nil || slices.Contains(named, "--"+one.name) {
 			continue
 		}
-		if flag.Annotations[needsHome] != nil && cmd.Flags().Lookup(FlagAPIKeyFile) == nil {
+		if one.onlyLookUps && KindOf(target) != LooksUp {
 			continue
+		}
+		if one.name == FlagNode && needsHome(target) && cmd.Flags().Lookup(FlagAPIKeyFile) == nil {
+			continue // cmd works at any node, so its --node need not be the home
 		}
 		if one.name == FlagNode && flag.Annotations[takesList] == nil {
 			one.value, _, _ = strings.Cut(one.value, ",")
@@ -169,6 +174,11 @@ func flagsFor(cmd, target *cobra.Command, rest string, given []givenFlag) (flags
 		flags += " --" + one.name + " " + ShellQuote(one.value)
 	}
 	return flags
+}
+
+// needsHome reports whether a command's --node must be the issuer's home.
+func needsHome(cmd *cobra.Command) bool {
+	return KindOf(cmd) == ActsForIssuer && cmd.Flags().Lookup(FlagAPIKeyFile) != nil
 }
 
 // suggestedFormat is Suggested for the format of a message, whose arguments may be other people's text.

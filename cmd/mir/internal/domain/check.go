@@ -69,6 +69,7 @@ func newDomainCheckCommand() *cobra.Command {
 		"repeat until both channels answer and nothing is wrong, for up to this long, such as 10m")
 	cmd.Flags().String(cli.FlagNode, "",
 		"URL or domain of a node to ask which keys are revoked or linked (env "+cli.EnvNode+"; default: ask none)")
+	cli.DeclareKind(cmd, cli.LooksUp)
 	cli.AddRetryFlag(cmd)
 	cli.AddDiscoveryFlags(cmd)
 	return cmd
@@ -97,7 +98,7 @@ func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) 
 		return nil, err
 	}
 	c.useNodeSettings(cmd)
-	if cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != "" {
+	if cli.NamesNode(cmd) {
 		named, err := cli.NewReader(cmd)
 		if err != nil {
 			return nil, err

@@ -33,7 +33,7 @@ func addDeclarationFlags(cmd *cobra.Command, what string) {
 	cmd.Flags().String(flagNetwork, "",
 		"production, staging or development (default: the node's network, or production with --save)")
 	keyfile.AddPassphraseFileFlag(cmd)
-	cli.AddNodeFlags(cmd)
+	cli.AddNodeFlags(cmd, cli.AsksAnyNode)
 }
 
 // signing signs a declaration for a network.
@@ -300,7 +300,7 @@ func newKeySubmitCommand() *cobra.Command {
 				"Name a file that was written with --"+flagSave+".")
 		},
 	}
-	cli.AddNodeFlags(cmd)
+	cli.AddNodeFlags(cmd, cli.AsksAnyNode)
 	addYesFlag(cmd)
 	return cmd
 }

@@ -173,11 +173,9 @@ func (k *reportedKey) noteUse() {
 
 // noteReport says what a notice that was just logged has achieved.
 func noteReport(cmd *cobra.Command, notice *protocol.KeyCompromise) {
-	checkLater := "To check the report later, run: mir domain check " + notice.Domain
-	if node := cli.Setting(cmd, cli.FlagNode, cli.EnvNode); node != "" { // that command does not read the variable
-		checkLater += " --node " + cli.ShellQuote(node)
-	}
-	checkLater = cli.Suggested(cmd, checkLater)
+	// That command asks no node unless one is named.
+	checkLater := cli.Suggested(cmd, "To check the report later, run: mir domain check "+notice.Domain+
+		" --node "+cli.ShellQuote(cli.ReadContext(cmd).Node))
 	k, err := askAboutKey(cmd, notice.Domain, notice.Compromised)
 	if err != nil {
 		cli.Note(cmd, "The node did not say whether the report counts. %s", checkLater)

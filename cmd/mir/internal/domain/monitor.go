@@ -59,9 +59,8 @@ func newKeyMonitorCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringArray(cli.FlagNode, nil,
-		"URL or domain of a node to ask; may be repeated (env "+cli.EnvNode+", comma-separated; default "+
-			cli.DefaultNode+")")
+	f.StringArray(cli.FlagNode, nil, "URL or domain of a node to ask; may be repeated "+cli.NodeDefault(cli.AsksAnyNode))
+	cli.DeclareKind(cmd, cli.AsksAnyNode)
 	cli.AddRetryFlagWithDefault(cmd, busyPatience)
 	f.StringArrayVar(&flags.expect, "expect", nil,
 		"file with your keys, including retired ones: a mir.json, a map of names to entries, or a PEM file;\n"+
@@ -121,9 +120,9 @@ func newMonitor(cmd *cobra.Command, name string, flags monitorFlags) (*monitor, 
 			return nil, err
 		}
 	}
-	urls := cli.SplitNodes(cli.ListSetting(cmd, cli.FlagNode, cli.EnvNode)...)
-	if len(urls) == 0 {
-		urls = []string{cli.DefaultNode}
+	urls, err := cli.ReadContext(cmd).Nodes()
+	if err != nil {
+		return nil, err
 	}
 	if len(urls) > maxMonitored {
 		return nil, fmt.Errorf("%d nodes: the maximum is %d", len(urls), maxMonitored)

@@ -48,6 +48,7 @@ func newRequestCommand() *cobra.Command {
 			if cli.Flag(cmd, "key") == "" && cli.Flag(cmd, "domain") == "" {
 				return requestAtHome(cmd, order, patience)
 			}
+			cli.DeclareKind(cmd, cli.AsksAnyNode) // a domain's key needs no issuer
 			node, id, err := requestWithKey(cmd, order)
 			if err != nil {
 				return err

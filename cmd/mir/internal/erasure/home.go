@@ -20,6 +20,9 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder, patience time.
 	if err != nil {
 		return err
 	}
+	if err := home.BeforeWriting(); err != nil {
+		return err
+	}
 	api, err := home.Node()
 	if err != nil {
 		return err

@@ -45,7 +45,7 @@ func newStatusCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&patience, "wait", 0, waitUsage)
-	cli.AddNodeListFlags(cmd)
+	cli.AddNodeListFlags(cmd, cli.AsksAnyNode)
 	return cmd
 }
 

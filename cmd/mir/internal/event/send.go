@@ -95,6 +95,9 @@ type sending struct {
 }
 
 func (s *sending) run() error {
+	if err := s.home.BeforeWriting(); err != nil {
+		return err
+	}
 	node, err := s.home.Node()
 	if err != nil {
 		return err

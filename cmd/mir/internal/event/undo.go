@@ -50,6 +50,9 @@ func newUndoCommand() *cobra.Command {
 				return err
 			}
 			run := list.Runs[i]
+			if err := home.BeforeWriting(); err != nil {
+				return err
+			}
 			if run.UndoneAt.IsZero() {
 				if err := confirmUndo(cmd, run, yes); err != nil {
 					return err

@@ -54,21 +54,22 @@ func NewWatchCommand() *cobra.Command {
 	}, func(cmd *cobra.Command, home *cli.Client, _ []string) error { return watch(cmd, home, q, count) })
 	atHome := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if cmd.Flags().Changed(issuer.FlagIssuer) {
-			return follow(cmd, cli.Flag(cmd, issuer.FlagIssuer), q, count)
+		if cmd.Flags().Changed(cli.FlagIssuer) {
+			cli.DeclareKind(cmd, cli.AsksAnyNode)
+			return follow(cmd, cli.Flag(cmd, cli.FlagIssuer), q, count)
 		}
 		return atHome(cmd, args)
 	}
-	cmd.Flags().String(issuer.FlagIssuer, "",
+	cmd.Flags().String(cli.FlagIssuer, "",
 		"follow the signing keys and revocations of the issuer with this ID, at any node with a domain")
-	cli.MarkOtherMeaning(cmd, issuer.FlagIssuer)
+	cli.MarkOtherMeaning(cmd, cli.FlagIssuer)
 	addFilterFlags(cmd, &q)
 	cmd.Flags().StringVar(&q.Cursor, "cursor", "",
 		"start after the event with this ID; 0 starts with the oldest event that is kept")
 	cmd.Flags().StringVar(&q.Subject, "subject", "", "show only your domain's claims about this subject")
 	cmd.Flags().UintVar(&count, "count", 0, "exit after this many events")
-	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, "subject")
-	cmd.MarkFlagsMutuallyExclusive(issuer.FlagIssuer, cli.FlagAPIKeyFile)
+	cmd.MarkFlagsMutuallyExclusive(cli.FlagIssuer, "subject")
+	cmd.MarkFlagsMutuallyExclusive(cli.FlagIssuer, cli.FlagAPIKeyFile)
 	cmd.AddCommand(
 		newAttentionCommand(), newDismissCommand(),
 		issuer.AtHomeOfKey(&cobra.Command{Use: "test", Short: "Send a test event to the feed and to all webhooks"},

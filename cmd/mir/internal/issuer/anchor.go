@@ -99,7 +99,7 @@ func newKeyEndorseCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node, err := cli.NewClientOf(cmd, id.Node)
+			node, err := id.Connect()
 			if err != nil {
 				return err
 			}
@@ -117,12 +117,8 @@ func newKeyEndorseCommand() *cobra.Command {
 			return cli.Print(cmd, "%s: endorsed\n", endorsed)
 		},
 	}
-	AddIdentityFlag(cmd)
-	cmd.Flags().String(FlagIssuer, "", "ID of the issuer, instead of the identity's")
-	cmd.Flags().String(cli.FlagNode, "",
-		"URL or domain of the node that is to log the endorsement (default: the issuer's home)")
-	cli.AddRetryFlag(cmd)
-	cli.AddCAFlag(cmd)
+	addIssuerFlag(cmd)
+	addNodeFlags(cmd, "URL or domain of the node that is to log the endorsement")
 	AddSigningFlags(cmd)
 	return cmd
 }
@@ -208,7 +204,7 @@ func domainPublishes(cmd *cobra.Command, record *client.IssuerRecord, added stri
 var errPreviousKeyMissing = errors.New("the previous key's file is missing")
 
 func endorseWithOwnKey(cmd *cobra.Command, id *Identity, home *cli.Client, endorsed string) error {
-	path, err := id.file(id.KeyFile)
+	path, err := id.File.Resolve(id.File.KeyFile)
 	if err != nil {
 		return err
 	}

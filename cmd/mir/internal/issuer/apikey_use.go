@@ -8,11 +8,10 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 
 	"github.com/spf13/cobra"
 
-	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/secret"
@@ -23,15 +22,15 @@ func newAPIKeyUseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "use FILE",
 		Short: "Install a new API key in the identity",
-		Long: "Asks the issuer's home whether the API key in FILE is valid, and writes it to the file that the\n" +
-			"identity names. The old one is kept beside it. Use this command for a key that the operator created\n" +
-			"after the old one was lost (mir admin issuer api-key new). FILE stays where it is, so delete it\n" +
-			"afterwards. If the home does not answer, the key is installed unchecked, with a warning.",
+		Long: "Asks the issuer's home whether the API key in FILE is one of this issuer, and copies it into the\n" +
+			"identity's folder. The old key is kept. Use this command for a key that the operator created after\n" +
+			"the old one was lost (mir admin issuer api-key new), or if the identity's key is still outside its\n" +
+			"folder. If the home does not answer, the key is installed unchecked, with a warning.",
 		Example: "  mir issuer api-key use new.key",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runAPIKeyUse(cmd, args[0]) },
 	}
-	AddIdentityFlag(cmd)
+	cli.DeclareKind(cmd, cli.ActsForIssuer)
 	cli.AddRetryFlag(cmd)
 	cli.AddCAFlag(cmd)
 	return cmd
@@ -42,38 +41,14 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 	if err != nil {
 		return err
 	}
-	key, err := readAPIKey(cmd, from)
+	key, err := cli.ReadAPIKey(cmd, from)
 	if err != nil {
 		return err
 	}
-	if err := id.tryAPIKey(cmd, key); err != nil {
+	if err := id.tryAPIKey(cmd, key, from); err != nil {
 		return err
 	}
-	file, err := id.file(id.APIKeyFile)
-	if err != nil {
-		return err
-	}
-	if err := secret.CheckWritable(file); err != nil {
-		return err
-	}
-	fresh := file == ""
-	if fresh {
-		file = filepath.Join(id.Folder(), filepath.Base(defaultAPIKey))
-		if cli.Exists(file) {
-			return cli.WithHint(file+" exists, and the identity names no API key", "Move it away.")
-		}
-	}
-	same, kept := sameFile(from, file), ""
-	if same {
-		err = os.Chmod(file, 0o600)
-	} else if kept, err = keepReplaced(file, key); err == nil {
-		err = atomicfile.ReplaceSecret(filepath.Clean(file), []byte(key+"\n"))
-	}
-	if err == nil && fresh {
-		if id.APIKeyFile, err = id.relativePath(file); err == nil {
-			err = id.write(cmd)
-		}
-	}
+	file, kept, err := id.installAPIKey(cmd, key, from)
 	if err != nil {
 		return err
 	}
@@ -88,21 +63,43 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 		cli.Note(cmd, "The previous one is kept in %s. To use it again: mir issuer api-key use %s", kept,
 			cli.ShellQuote(kept))
 	}
-	if !same && from != cli.StdinName && !secret.Fixed(from) {
-		cli.Note(cmd, "%s still contains the key, so delete that file.", from)
-	}
-	if cli.Getenv(cmd, cli.EnvAPIKey) != "" {
+	noteCopiedKey(cmd, from, file)
+	if id.HasVariableKey() {
 		cli.Note(cmd, "warning: %s is set, and takes precedence over the file at the node that it is for",
 			cli.EnvAPIKey)
 	}
 	return err
 }
 
+// installAPIKey makes a key the identity's own, and returns its file. kept is the file to which the
+// previous key was moved, or "". A file outside the identity's folder is never changed.
+func (id *Identity) installAPIKey(cmd *cobra.Command, key, from string) (file, kept string, err error) {
+	if err := secret.CheckWritable(id.File.APIKeyFile); err != nil {
+		return "", "", err
+	}
+	if id.File.APIKeyFile == "" || !id.File.InFolder(id.File.APIKeyFile) {
+		if file, err = id.keepAPIKey(key, ""); err != nil {
+			return "", "", err
+		}
+		return file, "", id.File.Write(cmd)
+	}
+	if file, err = id.File.Resolve(id.File.APIKeyFile); err != nil {
+		return "", "", err
+	}
+	if sameFile(from, file) {
+		return file, "", os.Chmod(file, 0o600)
+	}
+	if kept, err = keepReplaced(file, key); err != nil {
+		return "", "", err
+	}
+	return file, kept, atomicfile.ReplaceSecret(filepath.Clean(file), []byte(key+"\n"))
+}
+
 // keepReplaced copies the API key of a file to a new file beside it, because there may be no other
 // copy. It returns the new file; "" if there is no key to keep, or if it is the same one. A file that
 // cannot be read as a key is what the caller mends.
 func keepReplaced(file, key string) (string, error) {
-	old, err := textfile.ReadBytes(file, maxAPIKeyBytes) // a key in any encoding is worth keeping
+	old, err := textfile.ReadBytes(file, cli.MaxAPIKeyBytes) // a key in any encoding is worth keeping
 	if err != nil {
 		return "", nil //nolint:nilerr // no key is lost
 	}
@@ -129,25 +126,20 @@ func sameFile(a, b string) bool {
 
 // tryAPIKey asks the home whether an API key belongs to the issuer. If the home does not answer,
 // the key is accepted.
-func (id *Identity) tryAPIKey(cmd *cobra.Command, key string) error {
-	home, err := cli.NewClientOf(cmd, id.Node)
+func (id *Identity) tryAPIKey(cmd *cobra.Command, key, from string) error {
+	home, err := id.Connect()
 	if err != nil {
 		return err
 	}
-	home.APIKey = key
-	_, _, err = cli.Get[client.APIKeys](home, "/issuers/"+id.IssuerID+"/api-keys")
-	if err == nil || cmd.Context().Err() != nil {
+	home.APIKey, home.APIKeyFile = key, from
+	own, err := home.CheckAPIKey()
+	if own != nil && !slices.Contains(own.Scopes, "manage") {
+		cli.Note(cmd, "warning: this API key lacks the scope manage, so it cannot manage keys or domains")
+	}
+	if !unreachable(err) || cmd.Context().Err() != nil {
 		return err
 	}
-	fault := cli.FaultOf(err)
-	if answer := fault.Refusal; answer != nil && !answer.Temporary() {
-		if answer.Status == http.StatusForbidden && strings.Contains(answer.Message, "scope") {
-			cli.Note(cmd, "warning: this API key lacks the scope manage, so it cannot manage keys or domains")
-			return nil
-		}
-		return err
-	}
-	cli.Note(cmd, "warning: the key could not be checked: %s", fault.Message)
+	cli.Note(cmd, "warning: the key could not be checked: %s", cli.FaultOf(err).Message)
 	return nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"errors"
 	"net/http"
-	"net/url"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,13 +37,12 @@ func (r Revoker) Run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	node, err := cli.NewClientOf(cmd, id.Node)
+	node, err := id.Connect()
 	if err != nil {
 		return err
 	}
-	node.From = id.from()
 	var refusal error
-	if id.hasAPIKeyFor(cmd, node.Base) {
+	if id.hasAPIKeyFor(node) {
 		refusal = r.AtHome()
 		if status := statusOf(refusal); status != http.StatusUnauthorized && status != http.StatusForbidden {
 			return id.noteIfUnreachable(cmd, refusal)
@@ -68,7 +66,7 @@ func (r Revoker) Run(cmd *cobra.Command) error {
 	if refusal == nil {
 		return r.AtHome()
 	}
-	if id.from() != "" {
+	if id.AsksHome() {
 		cli.Note(cmd, "%s", anyNodeHint)
 	}
 	return refusal
@@ -88,19 +86,19 @@ func noteRefusedSignature(cmd *cobra.Command, fault *cli.Fault) {
 
 // noteIfUnreachable says what to do if err means that the home does not answer, and returns err.
 func (id *Identity) noteIfUnreachable(cmd *cobra.Command, err error) error {
-	if unreachable(err) && id.from() != "" {
+	if unreachable(err) && id.AsksHome() {
 		cli.Note(cmd, "%s", anyNodeHint)
 	}
 	return err
 }
 
 // hasAPIKeyFor reports whether an API key is set up or named for a node, without reading the key.
-func (id *Identity) hasAPIKeyFor(cmd *cobra.Command, node *url.URL) bool {
-	if cmd.Flags().Changed(cli.FlagAPIKeyFile) || cli.Getenv(cmd, cli.EnvAPIKey) != "" {
+func (id *Identity) hasAPIKeyFor(node *cli.Client) bool {
+	if id.NamesAPIKey() {
 		return true
 	}
-	path, err := id.file(id.APIKeyFile)
-	return sameNode(id.home, node) && (err != nil || cli.Exists(path))
+	path, err := id.File.Resolve(id.File.APIKeyFile)
+	return node.IsAt(id.File.Node) && (err != nil || cli.Exists(path))
 }
 
 // statusOf returns the HTTP status of a node's refusal, and 0 for other errors.

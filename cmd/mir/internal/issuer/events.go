@@ -10,8 +10,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/secret"
 )
 
 // maxSubjectSecret bounds a file with a subject secret, in bytes.
@@ -204,11 +204,11 @@ func newExportCommand(
 			if err != nil {
 				return err
 			}
-			secret, err := get(cmd, home, issuer)
+			text, err := get(cmd, home, issuer)
 			if err != nil {
 				return err
 			}
-			if err := atomicfile.CreateSecret(args[0], []byte(secret)); errors.Is(err, fs.ErrExist) {
+			if err := atomicfile.CreateSecret(args[0], []byte(text)); errors.Is(err, fs.ErrExist) {
 				return checkFree(args[0])
 			} else if err != nil {
 				return err
@@ -236,12 +236,12 @@ func newImportSecretCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			secret, err := cli.ReadInput(cmd, args[0], maxSubjectSecret)
+			data, err := cli.ReadInput(cmd, args[0], maxSubjectSecret)
 			if err != nil {
-				return err
+				return secret.File(err) // the argument may be the secret itself
 			}
-			keyfile.WarnOfReaders(cmd, args[0])
-			body := map[string]string{"secret": strings.TrimRight(string(secret), "\r\n")}
+			cli.WarnOfReaders(cmd, args[0])
+			body := map[string]string{"secret": strings.TrimRight(string(data), "\r\n")}
 			return cli.Show(home, http.MethodPost, issuer+"/events/subject-secret/import", body,
 				func(answer *client.ImportedSecret) error {
 					return cli.Print(cmd, "imported for %s\n", cli.Printable(answer.Domain))

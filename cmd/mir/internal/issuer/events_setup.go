@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +20,7 @@ func newEventsSetupCommand() *cobra.Command {
 		Short: "Set up a shop in this folder, and print the two TXT records that it needs",
 		Long: "Name the file with the API key that your node's operator gave you. The command prints the record that\n" +
 			"proves your domain, and the record of the key with which the node signs your events. It also writes\n" +
-			defaultIdentity + " and a new API key with all scopes, so that other commands need no flags in this folder.\n\n" +
+			cli.DefaultIdentity + " and a new API key with all scopes, so that other commands need no flags in this folder.\n\n" +
 			"Add both records to your DNS, and run the command again to check them. You can repeat it at any time.\n" +
 			"It never changes who can see your events, which are private unless you have chosen otherwise.\n\n" +
 			"The exit code is 1 if a check finds that a record is missing.",
@@ -87,29 +85,28 @@ func (s *shopSetup) issuerPath() string { return "/issuers/" + s.id.IssuerID }
 
 // connect reads the folder's identity or drafts a new one, and makes a client of its home.
 func (s *shopSetup) connect() (err error) {
-	path := cli.Setting(s.cmd, FlagIdentity, cli.EnvIdentity)
-	if cli.Exists(path) {
-		if s.id, err = ReadIdentity(s.cmd); err != nil {
-			return err
-		}
-	} else {
-		node := cmp.Or(cli.Setting(s.cmd, cli.FlagNode, cli.EnvNode), cli.DefaultNode)
-		s.id = &Identity{path: path, Node: node, trusted: true}
+	s.id = &Identity{cli.ReadContext(s.cmd)}
+	if !cli.Exists(s.id.File.Path()) {
+		s.id.File.Begin()
+		s.home, err = s.id.HomeOfKey()
+		return err
 	}
-	if s.id.home != "" {
-		named, err := s.id.connect(s.cmd)
-		if err != nil {
-			return err
-		}
-		if !sameNode(s.id.home, named.Base) {
-			return cli.WithHint(fmt.Sprintf("%s already names an issuer at %s", path, s.id.home), otherShopHint)
-		}
+	if err := s.id.NeedIssuer(); err != nil {
+		return err
 	}
-	s.home, err = s.id.writer(s.cmd)
+	named, err := s.id.Connect()
+	if err != nil {
+		return err
+	}
+	if !named.IsAt(s.id.File.Node) {
+		return cli.WithHint(fmt.Sprintf("%s already names an issuer at %s", s.id.File.Path(), s.id.File.Node),
+			otherShopHint)
+	}
+	s.home, err = s.id.HomeOfKey()
 	return err
 }
 
-const otherShopHint = "To set up another shop, use another folder, or name another file with --" + FlagIdentity + "."
+const otherShopHint = "To set up another shop, use another folder, or name another file with --" + cli.FlagIdentity + "."
 
 // identify asks whose API key this is. It refuses to replace the folder's issuer, or the issuer's domain.
 func (s *shopSetup) identify() error {
@@ -120,10 +117,10 @@ func (s *shopSetup) identify() error {
 	case key == nil:
 		return cli.Rejected(cli.WithHint("the node's version is too old for this command",
 			"Ask its operator to upgrade it. Or run `mir issuer verify-domain DOMAIN` and then `mir issuer events "+
-				"start`, each with --"+FlagIssuer+" and --"+cli.FlagAPIKeyFile+"."))
+				"start`, each with --"+cli.FlagIssuer+" and --"+cli.FlagAPIKeyFile+"."))
 	case s.id.IssuerID != "" && s.id.IssuerID != key.IssuerID:
-		return cli.WithHint(fmt.Sprintf("%s already names %s, but the API key in %s belongs to %s", s.id.path,
-			s.id.IssuerID, cmp.Or(s.home.APIKeyFile, cli.EnvAPIKey), key.IssuerID), otherShopHint)
+		return cli.WithHint(fmt.Sprintf("%s already names %s, but the API key in %s belongs to %s", s.id.File.Path(),
+			s.id.IssuerID, s.home.APIKeyFile, key.IssuerID), otherShopHint)
 	case key.Domain != "" && key.Domain != s.domain:
 		return s.otherDomain(key.Domain)
 	}
@@ -134,7 +131,7 @@ func (s *shopSetup) identify() error {
 
 func (s *shopSetup) otherDomain(verified string) error {
 	change := "mir issuer verify-domain " + s.domain
-	if s.id.home == "" && s.home.APIKeyFile != "" { // there is no identity that has a key
+	if s.id.File.Node == "" && s.home.APIKeyFile != "" { // there is no identity that has a key
 		change += " --" + cli.FlagAPIKeyFile + " " + cli.ShellQuote(s.home.APIKeyFile)
 	}
 	return cli.Rejected(cli.WithHint(
@@ -146,13 +143,13 @@ func (s *shopSetup) otherDomain(verified string) error {
 // useOwnKey continues with the identity's API key if an earlier run has saved one, and reports whether
 // that is so. A key that is lost, revoked or lacks a scope does not count, so the run will replace it.
 func (s *shopSetup) useOwnKey() (bool, error) {
-	file, err := s.id.file(s.id.APIKeyFile)
+	file, err := s.id.File.Resolve(s.id.File.APIKeyFile)
 	if err != nil || file == "" {
 		return false, err
 	}
 	own := *s.home
 	if own.APIKeyFile != file {
-		if own.APIKey, err = readAPIKey(s.cmd, file); err != nil {
+		if own.APIKey, err = cli.ReadAPIKey(s.cmd, file); err != nil {
 			return false, nil //nolint:nilerr // the key is lost
 		}
 		own.APIKeyFile = file
@@ -198,13 +195,12 @@ func (s *shopSetup) saveIdentity() error {
 	if err != nil {
 		return err
 	}
-	name := strings.TrimSuffix(filepath.Base(s.id.path), ".json") + "-api-key"
-	file, err := s.id.keepSecret(name, "", []byte(made.Secret+"\n"))
-	if err == nil {
-		s.id.APIKeyFile, err = s.id.relativePath(file)
+	if s.id.File.Node == "" {
+		s.id.File.Node, s.id.File.IssuerID = s.id.Node, s.id.IssuerID
 	}
+	file, err := s.id.keepAPIKey(made.Secret, "")
 	if err == nil {
-		err = s.id.write(s.cmd)
+		err = s.id.File.Write(s.cmd)
 	}
 	if err != nil {
 		// Repeated failures must not fill the issuer's list of keys. An unused key is harmless otherwise.
@@ -212,7 +208,7 @@ func (s *shopSetup) saveIdentity() error {
 		return err
 	}
 	cli.Note(s.cmd, "%s now names your issuer, and %s has its new API key with all scopes. Keep that key secret.",
-		s.id.path, file)
+		s.id.File.Path(), file)
 	warnOfAnchoredKey(s.cmd, s.home, s.issuerPath())
 	return nil
 }
@@ -244,7 +240,7 @@ func (s *shopSetup) report(isRepeat bool) error {
 	if err := s.printRecords(); err != nil {
 		return err
 	}
-	if cli.Getenv(s.cmd, cli.EnvAPIKey) != "" {
+	if s.id.HasVariableKey() {
 		cli.Note(s.cmd, "warning: %s is set, and takes precedence over the identity's API key at the node that it is for",
 			cli.EnvAPIKey)
 	}
@@ -282,7 +278,7 @@ func (s *shopSetup) printRecords() error {
 			Verified   bool     `json:"verified"`
 			Ready      bool     `json:"ready"`
 			Visibility string   `json:"visibility"`
-		}{s.id.path, s.id.IssuerID, s.domain, records, s.verified, s.isReady(), s.keys.Visibility})
+		}{s.id.File.Path(), s.id.IssuerID, s.domain, records, s.verified, s.isReady(), s.keys.Visibility})
 	}
 	var err error
 	for _, record := range records {

@@ -1,12 +1,11 @@
 // Package issuer has the commands of issuers, who sign assertions, `mir issuer`, and of the
-// operator of their home node, `mir admin`. It also reads issuer.json, the identity that signs.
+// operator of their home node, `mir admin`.
 package issuer
 
 import (
 	"cmp"
 	"encoding/base64"
 	"errors"
-	"io/fs"
 	"net/http"
 	"path/filepath"
 
@@ -15,9 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/lazyregexp"
-	"mirnode/internal/base/secret"
 	"mirnode/internal/reading/words"
 	"mirnode/protocol"
 )
@@ -41,11 +38,11 @@ func newNewCommand() *cobra.Command {
 		Short: "Set up an issuer on this machine: create its signing key and register it",
 		Long: "The node's operator creates the issuer, and gives you its ID and an API key (mir admin issuer new). " +
 			"This command creates a signing key here, registers its\n" +
-			"public half with the node by proving that you have the private one, and writes " + defaultIdentity +
+			"public half with the node by proving that you have the private one, and writes " + cli.DefaultIdentity +
 			", the identity that `mir assert` and others use.\n" +
 			"Your configuration folder records that the file is yours: a file from elsewhere counts only if " +
 			"--identity names it.\n" +
-			"The private key never leaves this machine. Keep .mir/ out of version control.",
+			"The private key never leaves this machine. The API key is copied into the identity's folder.",
 		Example: "  mir issuer new --issuer issuer_0f5c… --api-key-file api-key.txt --node https://mir.example.com\n" +
 			"  openssl genpkey -algorithm ed25519 -out k.pem && mir issuer new --issuer issuer_0f5c… " +
 			"--api-key-file api-key.txt --key k.pem",
@@ -54,25 +51,26 @@ func newNewCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	making.addFlags(cmd)
-	cli.RequireFlags(cmd, FlagIssuer)
+	cli.RequireFlags(cmd, cli.FlagIssuer)
+	cli.MarkOtherMeaning(cmd, cli.FlagAPIKeyFile) // later commands use the identity's copy
 	return cmd
 }
 
 func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
-	path := cli.Setting(cmd, FlagIdentity, cli.EnvIdentity)
+	id := &Identity{cli.ReadContext(cmd)}
+	path := id.File.Path()
 	if cli.Exists(path) {
 		return cli.WithHint(path+" already names an issuer", "To set up another issuer, name another file "+
-			"with --"+FlagIdentity+". To add a key to that one, see `mir issuer key new --help`.")
+			"with --"+cli.FlagIdentity+". To add a key to that one, see `mir issuer key new --help`.")
 	}
-	if err := keyfile.MakeFolder(filepath.Dir(path)); err != nil {
+	if err := keyfile.MakeFolder(id.Folder()); err != nil {
 		return err
 	}
-	node := cmp.Or(cli.Setting(cmd, cli.FlagNode, cli.EnvNode), cli.DefaultNode)
-	id := &Identity{path: path, Node: node, trusted: true}
-	if id.IssuerID, err = cli.IssuerArgument(cli.Flag(cmd, FlagIssuer)); err != nil {
+	id.File.Begin()
+	if id.IssuerID, err = cli.IssuerArgument(id.IssuerID); err != nil {
 		return err
 	}
-	home, err := id.writer(cmd)
+	home, err := id.HomeOfKey()
 	if err != nil {
 		return err
 	}
@@ -81,15 +79,18 @@ func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
 	if err != nil {
 		return err
 	}
-	if id.KeyFile, err = id.relativePath(keyFile); err != nil {
+	if id.File.KeyFile, err = id.File.RelativePath(keyFile); err != nil {
 		return err
 	}
-	if err := id.keepAPIKey(home); err != nil {
+	apiKeyFile, err := id.keepAPIKey(home.APIKey, home.APIKeyFile)
+	if err != nil {
 		return err
 	}
-	if err := id.write(cmd); err != nil {
+	id.File.Node, id.File.IssuerID = id.Node, id.IssuerID
+	if err := id.File.Write(cmd); err != nil {
 		return err
 	}
+	noteCopiedKey(cmd, home.APIKeyFile, apiKeyFile)
 	if cli.WantsJSON(cmd) {
 		return cli.PrintJSON(cmd, struct {
 			Identity    string `json:"identity"`
@@ -99,7 +100,7 @@ func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
 			APIKeyFile  string `json:"apiKeyFile"`
 			Algorithm   string `json:"algorithm"`
 			Fingerprint string `json:"fingerprint"`
-		}{path, id.IssuerID, id.Node, keyFile, home.APIKeyFile, string(registered.Algorithm), registered.Fingerprint})
+		}{path, id.IssuerID, id.Node, keyFile, apiKeyFile, string(registered.Algorithm), registered.Fingerprint})
 	}
 	err = cli.Print(cmd, "issuer       %s\nkey          %s, %s\nfingerprint  %s\n", id.IssuerID, keyFile,
 		registered.Algorithm, registered.Fingerprint)
@@ -112,23 +113,6 @@ func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
 	cli.Note(cmd,
 		"Next, verify your domain if you have not done so: mir issuer verify-domain YOUR.DOMAIN. Then make an "+
 			"assertion about a file: mir assert FILE --type ISSUED_BY")
-	return err
-}
-
-// keepAPIKey writes the home's API key to a file, unless it is in one, and the file's name to the
-// identity.
-func (id *Identity) keepAPIKey(home *cli.Client) (err error) {
-	if home.APIKeyFile == "" || home.APIKeyFile == cli.StdinName {
-		path := filepath.Join(id.Folder(), filepath.Base(defaultAPIKey))
-		if err := atomicfile.CreateSecret(path, []byte(home.APIKey+"\n")); errors.Is(err, fs.ErrExist) {
-			return cli.WithHint(path+" exists, and a secret is never overwritten", "Name it with --"+cli.FlagAPIKeyFile+
-				" if it is this key; otherwise, move it away.")
-		} else if err != nil {
-			return err
-		}
-		home.APIKeyFile = path
-	}
-	id.APIKeyFile, err = id.relativePath(home.APIKeyFile)
 	return err
 }
 
@@ -219,20 +203,6 @@ func (k *keyFlags) register(
 	return registered, path, err
 }
 
-// signsWith reports whether a key, which was read from path, is the one that signs here.
-func (id *Identity) signsWith(key keyfile.SigningKey, path string) bool {
-	fingerprint, err := key.Fingerprint()
-	return sameFile(path, id.keyPath()) || (err == nil && fingerprint == id.fingerprint())
-}
-
-// keyPath returns the file of the key that signs here, as the user would name it.
-func (id *Identity) keyPath() string {
-	if id.KeyFile == "" || filepath.IsAbs(id.KeyFile) || secret.Fixed(id.KeyFile) {
-		return id.KeyFile
-	}
-	return filepath.Join(id.Folder(), id.KeyFile)
-}
-
 // findActiveKey returns the key's entry in the issuer's record. It returns nil if the key is not
 // listed or has been revoked.
 func findActiveKey(home *cli.Client, issuer string, key keyfile.SigningKey) (*client.IssuerKey, error) {
@@ -306,32 +276,27 @@ func newShowCommand() *cobra.Command {
 }
 
 // publicCommand completes a command that shows public data about an issuer: the one in the
-// arguments, or the one that is set up here, whose home is asked.
+// arguments, or the one that is set up here.
 func publicCommand(
 	cmd *cobra.Command, show func(*cobra.Command, *cli.Client, *client.IssuerRecord) error,
 ) *cobra.Command {
 	cmd.Args = cobra.MaximumNArgs(1)
-	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		id := new(Identity)
-		if len(args) > 0 {
-			id.IssuerID = args[0]
-		} else if id, err = ReadIdentity(cmd); err != nil {
-			return err
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			id, err := ReadIdentity(cmd)
+			if err != nil {
+				return err
+			}
+			args = []string{id.IssuerID}
 		}
-		connect := id.connect
-		if len(args) > 0 || cmd.Flags().Changed(cli.FlagNode) || cli.Getenv(cmd, cli.EnvNode) != "" {
-			connect = cli.NewReader
-			id.Node = cli.Setting(cmd, cli.FlagNode, cli.EnvNode)
-		}
-		issuer, err := cli.IssuerArgument(id.IssuerID)
+		issuer, err := cli.IssuerArgument(args[0])
 		if err != nil {
 			return err
 		}
-		node, err := connect(cmd)
+		node, err := cli.NewReader(cmd)
 		if err != nil {
 			return err
 		}
-		node.From = id.from()
 		record, raw, err := cli.Get[client.IssuerRecord](node, "/issuers/"+issuer)
 		switch {
 		case err != nil:
@@ -341,7 +306,6 @@ func publicCommand(
 		}
 		return show(cmd, node, record)
 	}
-	AddIdentityFlag(cmd)
-	cli.AddNodeListFlags(cmd)
+	cli.AddNodeListFlags(cmd, cli.AsksAnyNode)
 	return cmd
 }

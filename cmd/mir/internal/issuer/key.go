@@ -44,20 +44,20 @@ func newKeyNewCommand() *cobra.Command {
 			}
 			before := id.keyPath()
 			previous := id.fingerprint()
-			isOthers := id.issuer != "" && !strings.EqualFold(id.issuer, id.IssuerID)
+			isOthers := id.File.IssuerID != "" && !strings.EqualFold(id.File.IssuerID, id.IssuerID)
 			if use && isOthers {
 				cli.Note(cmd, "%s belongs to another issuer, and stays as it is. To sign with the new key, add --%s %s.",
-					id.path, keyfile.FlagIssuerKey, cli.ShellQuote(path))
+					id.File.Path(), keyfile.FlagIssuerKey, cli.ShellQuote(path))
 			}
-			if use && id.home != "" && !isOthers {
-				if id.KeyFile, err = id.relativePath(path); err != nil {
+			if use && id.File.Node != "" && !isOthers {
+				if id.File.KeyFile, err = id.File.RelativePath(path); err != nil {
 					return err
 				}
 				if err := vouchForRevoked(cmd, id, home, previous, time.Time{}); err != nil {
 					return err
 				}
 				// This comes last, so that a repeated command still knows the previous key.
-				if err := id.write(cmd); err != nil {
+				if err := id.File.Write(cmd); err != nil {
 					return err
 				}
 			}
@@ -68,7 +68,7 @@ func newKeyNewCommand() *cobra.Command {
 			err = cli.Print(cmd, "key          %s, %s\nfingerprint  %s\n", path, registered.Algorithm,
 				registered.Fingerprint)
 			if use && before != id.keyPath() {
-				cli.Note(cmd, "%s signs with it from now on. The previous key, %s, %s", id.path, before,
+				cli.Note(cmd, "%s signs with it from now on. The previous key, %s, %s", id.File.Path(), before,
 					previousState(cmd, home, id.IssuerID, previous))
 			}
 			return err
@@ -99,7 +99,7 @@ func previousState(cmd *cobra.Command, home *cli.Client, issuer, fingerprint str
 func (k *keyFlags) nextKeyName(cmd *cobra.Command, id *Identity) string {
 	taken := func(file string) bool {
 		path := filepath.Join(id.Folder(), file)
-		return file == id.KeyFile || (cli.Exists(path) && !k.isUnfinished(cmd, id.IssuerID, path))
+		return file == id.File.KeyFile || (cli.Exists(path) && !k.isUnfinished(cmd, id.IssuerID, path))
 	}
 	name := keyfile.DefaultIssuerFile
 	for n := 2; taken(filepath.Base(name)); n++ {
@@ -193,8 +193,8 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 	case own == revoked.Key.Fingerprint:
 		cli.Note(cmd, "warning: this is the key that signs here, and nothing that it signs is accepted "+
 			"from now on. To sign with a new one: mir issuer key new")
-	case own == "" && id.KeyFile != "":
-		cli.Note(cmd, "If this is the key that signs here, %s, create a new one: mir issuer key new", id.KeyFile)
+	case own == "" && id.File.KeyFile != "":
+		cli.Note(cmd, "If this is the key that signs here, %s, create a new one: mir issuer key new", id.File.KeyFile)
 	}
 	return cli.Print(cmd, "%s: %s\n", revoked.Key.Fingerprint, keyState(&revoked.Key))
 }

@@ -2,11 +2,8 @@ package issuer
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -15,7 +12,6 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/base/atomicfile"
 	"mirnode/protocol"
 )
 
@@ -78,7 +74,7 @@ func (m *migration) run() (err error) {
 	if m.move.To, err = cli.IssuerArgument(m.move.To); err != nil {
 		return err
 	}
-	if m.id, m.home, err = Home(m.cmd, true); err != nil {
+	if m.id, err = ReadIdentity(m.cmd); err != nil {
 		return err
 	}
 	if m.move.IssuerID, err = cli.IssuerArgument(m.id.IssuerID); err != nil {
@@ -87,6 +83,10 @@ func (m *migration) run() (err error) {
 	if m.move.IssuerID == m.move.To {
 		return cli.WithHint("the issuer here already has the ID "+m.move.To,
 			"--to names the issuer that the new home has created for you.")
+	}
+	m.id.ActFor(m.move.To, "to") // the API key is one of the new issuer
+	if m.home, err = m.id.HomeOfKey(); err != nil {
+		return err
 	}
 	old, _, err := cli.Get[client.IssuerRecord](m.home, "/issuers/"+m.move.IssuerID)
 	if err != nil {
@@ -249,29 +249,25 @@ func notMovedYet() error {
 }
 
 // saveIdentity makes the identity name the new issuer, its home and its API key.
-func (m *migration) saveIdentity() (err error) {
+func (m *migration) saveIdentity() error {
 	id := m.id
-	if id.home == "" || id.issuer != m.move.IssuerID { // the flags named the issuer
+	if id.File.IssuerID != m.move.IssuerID { // the flags named the issuer
 		return nil
 	}
-	if m.home.APIKeyFile == cli.StdinName {
-		m.home.APIKeyFile = filepath.Join(id.Folder(), "api-key-"+m.move.To)
-		err := atomicfile.CreateSecret(m.home.APIKeyFile, []byte(m.home.APIKey+"\n"))
-		if err != nil && !errors.Is(err, os.ErrExist) {
-			return err
-		}
-	}
-	if id.APIKeyFile, err = id.relativePath(m.home.APIKeyFile); err != nil {
+	apiKeyFile, err := id.keepAPIKey(m.home.APIKey, m.home.APIKeyFile)
+	if err != nil {
 		return err
 	}
 	if m.cmd.Flags().Changed(keyfile.FlagIssuerKey) {
-		if id.KeyFile, err = id.relativePath(cli.Flag(m.cmd, keyfile.FlagIssuerKey)); err != nil {
+		if id.File.KeyFile, err = id.File.RelativePath(cli.Flag(m.cmd, keyfile.FlagIssuerKey)); err != nil {
 			return err
 		}
 	}
-	id.home, id.issuer = id.Node, m.move.To
-	if err := id.write(m.cmd); err != nil {
-		return fmt.Errorf("the issuer has moved, but %s could not be updated; run the command again: %w", id.path, err)
+	id.File.Node, id.File.IssuerID = id.Node, m.move.To
+	if err := id.File.Write(m.cmd); err != nil {
+		return fmt.Errorf("the issuer has moved, but %s could not be updated; run the command again: %w",
+			id.File.Path(), err)
 	}
+	noteCopiedKey(m.cmd, m.home.APIKeyFile, apiKeyFile)
 	return nil
 }

@@ -34,10 +34,10 @@ type originalLog struct {
 // askOldHome reads the log at the URL in the identity, without the API key. It reports false if there
 // is no such URL or no usable answer.
 func (m *migration) askOldHome(held logEnd) (_ originalLog, answered bool) {
-	if m.id.issuer != m.move.IssuerID {
+	if m.id.File.IssuerID != m.move.IssuerID {
 		return originalLog{}, false
 	}
-	old, err := cli.NewClientOf(m.cmd, m.id.home)
+	old, err := cli.NewClientOf(m.cmd, m.id.File.Node)
 	if err != nil {
 		return originalLog{}, false
 	}

@@ -21,12 +21,10 @@ func newMoveCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runMove(cmd) },
 	}
-	AddIdentityFlag(cmd)
-	cmd.Flags().String(cli.FlagNode, "", "the new URL of the issuer's home node, or its domain")
+	cli.AddNodeFlags(cmd, cli.ActsForIssuer)
+	cmd.Flags().Lookup(cli.FlagNode).Usage = "the new URL of the issuer's home node, or its domain"
 	cli.MarkOtherMeaning(cmd, cli.FlagNode)
-	cli.AddRetryFlag(cmd)
 	cli.RequireFlags(cmd, cli.FlagNode)
-	cli.AddCAFlag(cmd)
 	return cmd
 }
 
@@ -35,8 +33,8 @@ func runMove(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	before := id.home
-	node, err := id.connect(cmd) // without the API key, until it is known whose node this is
+	before := id.File.Node
+	node, err := id.Connect() // without the API key, until it is known whose node this is
 	if err != nil {
 		return err
 	}
@@ -44,16 +42,16 @@ func runMove(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	id.home = id.Node
-	if err := id.write(cmd); err != nil {
+	id.File.Node = id.Node
+	if err := id.File.Write(cmd); err != nil {
 		return err
 	}
 	if cli.WantsJSON(cmd) {
-		return cli.PrintJSON(cmd, map[string]string{"identity": id.path, "issuerId": id.IssuerID, "home": domain,
+		return cli.PrintJSON(cmd, map[string]string{"identity": id.File.Path(), "issuerId": id.IssuerID, "home": domain,
 			"node": id.Node, "before": before})
 	}
 	err = cli.Print(cmd, "node  %s\nhome  %s\n", id.Node, domain)
-	cli.Note(cmd, "%s named %s before.", id.path, before)
+	cli.Note(cmd, "%s named %s before.", id.File.Path(), before)
 	return err
 }
 

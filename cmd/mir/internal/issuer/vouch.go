@@ -42,14 +42,10 @@ func newKeyVouchCommand() *cobra.Command {
 			return runVouch(cmd, strings.ToLower(args[0]), limit)
 		},
 	}
-	AddIdentityFlag(cmd)
-	cmd.Flags().String(FlagIssuer, "", "ID of the issuer, instead of the identity's")
-	cmd.Flags().String(cli.FlagNode, "",
-		"URL or domain of the node that is to log the statement (default: the issuer's home)")
-	cli.AddRetryFlag(cmd)
+	addIssuerFlag(cmd)
+	addNodeFlags(cmd, "URL or domain of the node that is to log the statement")
 	cmd.Flags().StringVar(&until, "until", "",
 		"confirm only what was logged before this time (default: the key's theft or revocation, or else now)")
-	cli.AddCAFlag(cmd)
 	AddSigningFlags(cmd)
 	return cmd
 }
@@ -63,7 +59,7 @@ func runVouch(cmd *cobra.Command, previous string, until time.Time) error {
 	if err != nil {
 		return err
 	}
-	node, err := cli.NewClientOf(cmd, id.Node)
+	node, err := id.Connect()
 	if err != nil {
 		return err
 	}
@@ -248,7 +244,7 @@ func (v *voucher) isOwn(fingerprint string) bool {
 		return true
 	}
 	files, _ := os.ReadDir(v.id.Folder()) // without the folder, there are no keys in it
-	return v.id.home != "" && slices.ContainsFunc(files, func(file os.DirEntry) bool {
+	return v.id.File.Node != "" && slices.ContainsFunc(files, func(file os.DirEntry) bool {
 		isKey := strings.HasSuffix(file.Name(), ".pem")
 		return isKey && keyfile.FingerprintOf(filepath.Join(v.id.Folder(), file.Name())) == fingerprint
 	})

@@ -65,7 +65,7 @@ func MakeFolder(dir string) error {
 func DomainSigner(cmd *cobra.Command, path string) (crypto.Signer, error) {
 	key, err := pemfile.ReadKey(path)
 	if private, ok := key.(ed25519.PrivateKey); ok {
-		WarnOfReaders(cmd, path)
+		cli.WarnOfReaders(cmd, path)
 		return private, nil
 	}
 	if err != nil && !errors.Is(err, pemfile.ErrPassphrase) {
@@ -79,14 +79,6 @@ func DomainSigner(cmd *cobra.Command, path string) (crypto.Signer, error) {
 		return nil, fmt.Errorf("%s holds an %s key, but domains sign with Ed25519", path, signing.Algorithm())
 	}
 	return signing.private, nil
-}
-
-// WarnOfReaders warns if others can read a file with a secret.
-func WarnOfReaders(cmd *cobra.Command, path string) {
-	if path != cli.StdinName && pemfile.ReadableByOthers(path) {
-		cli.Note(cmd, "warning: %s can be read by other users; fix it with: chmod %s %s", path,
-			pemfile.PrivateMode(path), cli.ShellQuote(path))
-	}
 }
 
 // ReadPublic reads a public key from the PEM file of the public or the private key.

@@ -97,7 +97,7 @@ func ReadPrivateKey(cmd *cobra.Command, path string) (SigningKey, error) {
 	if !strings.HasSuffix(block.Type, PlainKeyBlock) {
 		return SigningKey{}, fmt.Errorf("%s holds a %q, but signing needs a %q", path, block.Type, PlainKeyBlock)
 	}
-	WarnOfReaders(cmd, path)
+	cli.WarnOfReaders(cmd, path)
 	key, err := pemfile.ParseKey(block, nil)
 	if errors.Is(err, pemfile.ErrPassphrase) {
 		if key, err = decryptKey(cmd, path, block); err != nil {

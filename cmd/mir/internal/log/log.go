@@ -50,7 +50,7 @@ func logCommand(
 		return run(cmd, node, keys)
 	}
 	cli.AddRetryFlagWithDefault(cmd, Patience)
-	cli.AddNodeListFlags(cmd)
+	cli.AddNodeListFlags(cmd, cli.AsksAnyNode)
 	keysource.AddLogKeyFlags(cmd)
 	return cmd
 }
@@ -58,7 +58,10 @@ func logCommand(
 // connect returns a client of the node to read from. Any node of a list can serve a mirrored log.
 // Without --mirror, the node decides what is read, so it must be the same one in every run.
 func connect(cmd *cobra.Command) (*cli.Client, error) {
-	names := cli.SplitNodes(cli.Setting(cmd, cli.FlagNode, cli.EnvNode))
+	names, err := cli.ReadContext(cmd).Nodes()
+	if err != nil {
+		return nil, err
+	}
 	if len(names) < 2 || cli.Flag(cmd, flagMirror) != "" {
 		return cli.NewReader(cmd)
 	}

@@ -1,21 +1,16 @@
-package issuer
+package cli
 
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
-	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/strictjson"
@@ -37,7 +32,7 @@ const maxTrustedBytes = 16 << 10
 
 // trustRecord returns the file of the record about an identity, and the record for this content.
 func trustRecord(cmd *cobra.Command, path string, content []byte) (file string, known trustedIdentity, err error) {
-	base, err := cli.ConfigDir(cmd)
+	base, err := ConfigDir(cmd)
 	if err != nil {
 		return "", known, err
 	}
@@ -70,12 +65,14 @@ func isTrusted(cmd *cobra.Command, path string, content []byte) bool {
 	return err == nil && strictjson.Unmarshal(data, &noted) == nil && noted == want
 }
 
+const notWrittenHere = "it was not written on this machine, or has been moved or changed since"
+
 // whyUntrusted says why an identity that was only found does not count.
 func whyUntrusted(cmd *cobra.Command) string {
-	if _, err := cli.ConfigDir(cmd); err != nil {
+	if _, err := ConfigDir(cmd); err != nil {
 		return fmt.Sprintf("the list of your identities cannot be found, because %v", err)
 	}
-	return "it was not written on this machine by `mir issuer new`"
+	return notWrittenHere
 }
 
 // markTrusted records that the identity was written here.
@@ -94,54 +91,32 @@ func markTrusted(cmd *cobra.Command, path string, content []byte) error {
 	return atomicfile.WriteFile(file, append(data, '\n'), 0o600)
 }
 
-// write replaces issuer.json atomically. An identity that was known stays known.
-func (id *Identity) write(cmd *cobra.Command) error {
-	stored := *id
-	if id.home != "" { // flags apply to this call only
-		stored.Node, stored.IssuerID = id.home, id.issuer
-	}
-	data, err := json.MarshalIndent(stored, "", "  ")
-	if err != nil {
-		return err
-	}
-	data = append(data, '\n')
-	if err := atomicfile.ReplaceFile(id.path, data, 0o600); err != nil || !id.trusted {
-		return err
-	}
-	if err := markTrusted(cmd, id.path, data); err != nil {
-		cli.Note(cmd, "warning: could not record that %s is yours (%v): from now on, name it with --%s or %s",
-			id.path, err,
-			FlagIdentity, cli.EnvIdentity)
-	}
-	return nil
-}
-
-// file resolves a path of issuer.json. An identity that was not written here may only use files in
-// its own folder.
-func (id *Identity) file(path string) (string, error) {
+// Resolve returns the file for a path in issuer.json, or "" for "". An identity that was not written here
+// may only use files in its own folder.
+func (f *IdentityFile) Resolve(path string) (string, error) {
 	if path == "" {
 		return "", nil
 	}
 	from := path
 	_, isVariable := secret.Variable(path)
 	if !filepath.IsAbs(path) && !isVariable {
-		from = filepath.Join(id.Folder(), path)
+		from = filepath.Join(f.Folder(), path)
 		_, isVariable = secret.Variable(from)
 	}
-	if id.trusted || (!isVariable && id.inFolder(path)) {
+	if f.trusted || (!isVariable && f.InFolder(path)) {
 		return from, nil
 	}
-	return "", cli.WithHint(id.path+" names a file outside its folder, "+path+", "+
-		"and was not written on this machine by `mir issuer new`",
-		"If that is right, name the files yourself: --"+cli.FlagAPIKeyFile+" and --"+keyfile.FlagIssuerKey+".")
+	return "", WithHint(f.path+" names a file outside its folder, "+path+", and "+notWrittenHere,
+		"If that is your API key, copy it into the identity with `mir issuer api-key use FILE`. You can also "+
+			"name the files yourself: --"+FlagAPIKeyFile+" and --key.")
 }
 
-// inFolder reports whether a path of issuer.json stays in its folder, with links resolved.
-func (id *Identity) inFolder(path string) bool {
+// InFolder reports whether a path of issuer.json stays in its folder, with links resolved.
+func (f *IdentityFile) InFolder(path string) bool {
 	if !filepath.IsLocal(path) {
 		return false
 	}
-	folder, err := filepath.EvalSymlinks(id.Folder())
+	folder, err := filepath.EvalSymlinks(f.Folder())
 	if err != nil {
 		return false
 	}
@@ -154,39 +129,4 @@ func (id *Identity) inFolder(path string) bool {
 	}
 	relative, err := filepath.Rel(folder, real)
 	return err == nil && filepath.IsLocal(relative)
-}
-
-// addAPIKey gives a client the API key for its node, if there is one. The key of issuer.json is
-// only for the home that issuer.json names. The key in the environment is only for the node in
-// MIR_NODE, or without that for the node of --node. The key of a flag is for the node of this
-// command.
-func (id *Identity) addAPIKey(cmd *cobra.Command, node *cli.Client) (err error) {
-	beside := cli.Getenv(cmd, cli.EnvNode)
-	if beside == "" && cmd.Flags().Changed(cli.FlagNode) {
-		beside = cli.Flag(cmd, cli.FlagNode)
-	}
-	switch key := cli.Getenv(cmd, cli.EnvAPIKey); {
-	case cmd.Flags().Changed(cli.FlagAPIKeyFile):
-		node.APIKeyFile = cli.Flag(cmd, cli.FlagAPIKeyFile)
-	case key != "" && sameNode(beside, node.Base):
-		node.APIKey, err = checkAPIKey("env "+cli.EnvAPIKey, key)
-		return err
-	case sameNode(id.home, node.Base):
-		if node.APIKeyFile, err = id.file(id.APIKeyFile); err != nil {
-			return err
-		}
-	case key != "" && node.Domain != "" && node.Domain == beside && !node.Public:
-		return cli.WithHint(cli.EnvAPIKey+" needs the node's URL, and "+node.Domain+" is a domain",
-			"If "+node.Base.String()+" is the node that created the key, set "+cli.EnvNode+" to that URL.")
-	}
-	if node.APIKeyFile != "" {
-		node.APIKey, err = readAPIKey(cmd, node.APIKeyFile)
-	}
-	return err
-}
-
-// sameNode reports whether a URL is that of the node.
-func sameNode(text string, node *url.URL) bool {
-	u, err := url.Parse(text)
-	return text != "" && err == nil && u.Scheme == node.Scheme && strings.EqualFold(u.Host, node.Host)
 }
