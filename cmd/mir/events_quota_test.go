@@ -31,7 +31,11 @@ func TestQuotaEndsAList(t *testing.T) {
 			[]string{"line 3: the plan's quota of 1 events a day is used up\n     it begins anew at midnight\n     Also in line 4\n", "3 events: 1 new, 0 already known, 0 refused, 2 not processed"}},
 		{429, "{" + used + "}", []string{"3 events: 0 new, 0 already known, 0 refused, 3 not processed", "is used up"}},
 	} {
-		home := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		home := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/api-key" {
+				fmt.Fprint(w, fakeOwnKey)
+				return
+			}
 			w.Header().Set("Retry-After", "24120")
 			w.WriteHeader(test.status)
 			fmt.Fprint(w, test.answer)

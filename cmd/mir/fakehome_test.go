@@ -109,6 +109,7 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 		"POST /assertions/{id}/supersede": h.supersede,
 		"GET /issuers/{id}/assertions":    h.list,
 		"POST /issuers/{id}/domain/check": h.check,
+		"GET /api-key":                    h.ownKey,
 		"GET /issuers/{id}/api-keys": func(r *http.Request, _ []byte) (int, string) {
 			if r.Header.Get("X-API-Key") != h.apiKey {
 				return 401, `{"error":"this API key is none","hint":"the operator makes one"}`
@@ -129,6 +130,16 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("MIR_OPERATOR", server.URL)
 	ts.Setenv("ISSUER", fakeIssuer)
 	ts.Setenv("PORT", server.URL[strings.LastIndex(server.URL, ":")+1:])
+}
+
+// fakeOwnKey is the answer of GET /api-key.
+const fakeOwnKey = `{"issuerId":"` + fakeIssuer + `","scopes":["lookup","write","manage"]}`
+
+func (h *fakeHome) ownKey(r *http.Request, _ []byte) (int, string) {
+	if r.Header.Get("X-API-Key") != h.apiKey {
+		return 401, `{"error":"this API key is none","hint":"the operator makes one"}`
+	}
+	return 200, fakeOwnKey
 }
 
 // checkFiles answers POST /assertions/check, and reports no published codes for any file.

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -44,6 +45,10 @@ func TestPastedSecrets(t *testing.T) {
 		if strings.Contains(r.URL.String(), apiKey) {
 			t.Errorf("%s is sent a secret", r.URL.Path)
 		}
+		if r.URL.Path == "/api-key" {
+			fmt.Fprint(w, fakeOwnKey)
+			return
+		}
 		notFound(w, r)
 	}))
 	defer node.Close()
@@ -76,6 +81,7 @@ func TestPastedSecrets(t *testing.T) {
 		{pem, "node_key", []string{"node", "--check", "--domain", "a.example", "--node-key", pem}},
 		{gossipKey, "gossip.keys: ", []string{"node", "--check", "--domain", "a.example", "--gossip-listen", "127.0.0.1:0", "--gossip-keys", gossipKey}},
 		{passphrase, "--new-passphrase-file: ", []string{"key", "passphrase", "key.pem", "--new-passphrase-file", passphrase}},
+		{passphrase, "there is no such file", append([]string{"issuer", "events", "import-secret", passphrase}, acting...)},
 		{passphrase, "--secret-file: ", []string{"subject", "--domain", "a.example", "--user", "4711", "--secret-file", passphrase}},
 	} {
 		for _, args := range [][]string{test.args, append(test.args[:len(test.args):len(test.args)], "--json")} {

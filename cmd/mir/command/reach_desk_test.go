@@ -33,6 +33,7 @@ type trouble struct {
 	always    bool   // every attempt fails
 	method    string // only these requests fail; "" for all
 	path      string // only requests for this path fail; "" for all
+	except    string // requests for this path never fail
 	hold      bool   // the proxy never answers
 	cut       bool   // the proxy closes the connection in the middle of an answer
 	interrupt bool   // the user presses Ctrl-C after ten and a half seconds
@@ -65,7 +66,7 @@ func (p *troubledProxy) troubleFor(r *http.Request) trouble {
 	if p.seen[request] || (p.trouble.method != "" && p.trouble.method != r.Method) {
 		return noTrouble
 	}
-	if p.trouble.path != "" && p.trouble.path != r.URL.Path {
+	if (p.trouble.path != "" && p.trouble.path != r.URL.Path) || p.trouble.except == r.URL.Path {
 		return noTrouble
 	}
 	p.seen[request] = !p.trouble.always

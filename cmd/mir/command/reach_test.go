@@ -34,7 +34,7 @@ var tour = []step{
 	{line: "issuer usage"},
 	{line: "issuer rename Boots"},
 	{line: "issuer move"},
-	{line: "issuer migrate --to issuer_00000000000000000000000000000000 --api-key-file api.key", exit: 1},
+	{line: "issuer migrate --to issuer_00000000000000000000000000000000 --api-key-file api.key", exit: 2},
 	{line: "issuer api-key new --label all --out all.key --scope manage,events,history,audit", once: true},
 	{line: "issuer api-key new --label spare", once: true, keep: `KEY=key_\w+`},
 	{line: "issuer api-key rotate $KEY --overlap 1h", once: true, ends: true},
@@ -218,7 +218,7 @@ func TestALostAnswerLosesNothing(t *testing.T) {
 	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, _ *bubble.Network) {
 		d := newDesk(t)
 		d.must("issuer new --issuer $ISSUER --api-key-file api.key --node $PROXY")
-		lost := trouble{status: http.StatusGatewayTimeout, delivered: true, always: true}
+		lost := trouble{status: http.StatusGatewayTimeout, delivered: true, always: true, except: "/api-key"}
 		lostPosts, lostDeletes := lost, lost
 		lostPosts.method = http.MethodPost
 		lostDeletes.method = http.MethodDelete

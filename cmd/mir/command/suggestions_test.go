@@ -61,6 +61,9 @@ func meansTheSame(source, target *cobra.Command, flag string) bool {
 		"migrate node", "migrate api-key-file", "move node", "lookup issuer", "watch issuer", "node ca-file", "restore identity",
 		"add operator", "remove operator", "setup api-key-file",
 	}
+	if source.CommandPath() == "mir issuer new" && flag == "api-key-file" { // the identity gets a copy
+		return false
+	}
 	if target.Flag(flag) == nil || slices.Contains(others, source.Name()+" "+flag) || slices.Contains(others, target.Name()+" "+flag) {
 		return false
 	}

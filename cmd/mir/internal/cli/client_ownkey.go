@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/reply"
 )
 
 type keyAtNode struct{ key, node string }
@@ -34,11 +35,13 @@ func (c *Client) askOwnKey() (*client.OwnAPIKey, error) {
 	asker := *c
 	asker.public = false // the question makes no sense without the key
 	asker.asksOwnKey = true
-	key, _, err := Get[client.OwnAPIKey](&asker, "/api-key")
+	request := reply.Request{Method: http.MethodGet, Target: "/api-key"}
+	answer, err := asker.Ask(request.Method, request.Target, "", nil)
+	if err != nil || answer.Status == http.StatusNotFound { // a proxy may pass on only the routes that it knows
+		return nil, err
+	}
+	key, _, err := decodeAnswer[client.OwnAPIKey](&asker, request, answer, reply.Decode)
 	if err != nil {
-		if refusal := FaultOf(err).Refusal; refusal != nil && refusal.Status == http.StatusNotFound {
-			return nil, nil //nolint:nilnil // the node lacks the route
-		}
 		return nil, err
 	}
 	if key.IssuerID, err = IssuerArgument(key.IssuerID); err != nil {
@@ -54,7 +57,8 @@ func (c *Client) ownKeyOrWarning() (*client.OwnAPIKey, error) {
 		return key, err
 	}
 	if _, warned := c.contacts.unchecked.LoadOrStore(c.Base.Host, true); !warned {
-		c.note("warning: %s runs an older version, so the command cannot check whose API key this is.", c.Base.Host)
+		c.note("warning: the command cannot check whose API key this is. The node at %s probably runs an "+
+			"older version.", c.Base.Host)
 	}
 	return nil, nil //nolint:nilnil // as with OwnKey
 }

@@ -31,6 +31,13 @@ func exchange[T any](
 	if err != nil {
 		return nil, nil, err
 	}
+	return decodeAnswer[T](c, r, answer, decode)
+}
+
+// decodeAnswer decodes an answer of success, and returns the error for any other.
+func decodeAnswer[T any](
+	c *Client, r reply.Request, answer *Answer, decode func(reply.Request, []byte, any) error,
+) (value *T, raw []byte, err error) {
 	if err := answer.Err(); err != nil {
 		return nil, nil, explainLoss(r.Method, r.Target, err)
 	}

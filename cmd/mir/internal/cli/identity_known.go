@@ -107,8 +107,8 @@ func (f *IdentityFile) Resolve(path string) (string, error) {
 		return from, nil
 	}
 	return "", WithHint(f.path+" names a file outside its folder, "+path+", and "+notWrittenHere,
-		"If that is your API key, copy it into the identity with `mir issuer api-key use FILE`. You can also "+
-			"name the files yourself: --"+FlagAPIKeyFile+" and --key.")
+		"If this identity is your own, name the files yourself with --"+FlagAPIKeyFile+" and --key. To copy its API "+
+			"key into the folder, run: mir issuer api-key use FILE")
 }
 
 // InFolder reports whether a path of issuer.json stays in its folder, with links resolved.

@@ -57,6 +57,11 @@ func newSendCommand() *cobra.Command {
 				return err
 			}
 			defer in.Close() //nolint:errcheck // a file that was only read
+			if home != nil { // this precedes any question about the list
+				if err := home.BeforeWriting(); err != nil {
+					return err
+				}
+			}
 			list, err := claim.OpenSentEvents(cmd, in)
 			if err != nil {
 				return err
@@ -80,12 +85,12 @@ type sending struct {
 	meter *cli.Meter
 	list  *claim.SentEvents
 
-	pending  []*claim.SentEvent // have no result yet
-	readErr  error              // ends the list
-	reasons  cli.Reasons
-	undoable bool // the list has stored a private event
-	repeats  cli.Repeats
-	seed     maphash.Seed // for the IDs of events
+	pending []*claim.SentEvent // have no result yet
+	readErr error              // ends the list
+	reasons cli.Reasons
+	private int // how many of the new events are private, and so can be undone
+	repeats cli.Repeats
+	seed    maphash.Seed // for the IDs of events
 
 	done, made, known, refused, waiting int
 	ordinary                            int // rows without an event, such as those of guests
@@ -95,9 +100,6 @@ type sending struct {
 }
 
 func (s *sending) run() error {
-	if err := s.home.BeforeWriting(); err != nil {
-		return err
-	}
 	node, err := s.home.Node()
 	if err != nil {
 		return err
@@ -225,7 +227,9 @@ func (s *sending) report(r *client.BatchResult) error {
 		s.known++
 	case r.Err() == nil:
 		s.made++
-		s.undoable = s.undoable || r.Private
+		if r.Private {
+			s.private++
+		}
 	case r.Status == http.StatusGone:
 		s.left++
 		s.erased.Add("", &cli.Fault{Message: event.Where + ": this event was erased",
@@ -252,6 +256,23 @@ func (s *sending) summary(seconds float64) string {
 		amount.Count(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
 }
 
+// noteVisibility says for which domain the list has stored events, and who can see them.
+func (s *sending) noteVisibility() {
+	if s.made == 0 {
+		return
+	}
+	of := ""
+	if key, err := s.home.OwnKey(); err == nil && key != nil && key.Domain != "" { // the answer is known by now
+		of = " of " + key.Domain
+	}
+	if public := s.made - s.private; public > 0 {
+		cli.Note(s.cmd, "The node has published %s%s, which anybody can list.", amount.Count(public, "event"), of)
+	}
+	if s.private > 0 {
+		cli.Note(s.cmd, "The node has stored %s%s.", amount.Count(s.private, "private event"), of)
+	}
+}
+
 // offerUndo names the command that undoes the list. The key of a shop's server cannot run it.
 func (s *sending) offerUndo() {
 	if manages, known := s.home.HasScope("manage"); known && !manages {
@@ -271,7 +292,8 @@ func (s *sending) summarise(ended, advice string) {
 	}
 	s.repeats.Print(s.cmd, "event", repeatAdvice)
 	s.reasons.Print(s.cmd)
-	if s.undoable {
+	s.noteVisibility()
+	if s.private > 0 {
 		s.offerUndo()
 	}
 	cli.Note(s.cmd, "%s%s%s", ended, s.summary(s.meter.Seconds()), advice)
