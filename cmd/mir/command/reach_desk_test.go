@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -27,16 +28,16 @@ import (
 
 // trouble says what a proxy does to the first attempt at each request.
 type trouble struct {
-	status    int    // the proxy answers with this status
-	drop      bool   // the proxy closes the connection
-	delivered bool   // the node carries out the request first
-	always    bool   // every attempt fails
-	method    string // only these requests fail; "" for all
-	path      string // only requests for this path fail; "" for all
-	except    string // requests for this path never fail
-	hold      bool   // the proxy never answers
-	cut       bool   // the proxy closes the connection in the middle of an answer
-	interrupt bool   // the user presses Ctrl-C after ten and a half seconds
+	status    int      // the proxy answers with this status
+	drop      bool     // the proxy closes the connection
+	delivered bool     // the node carries out the request first
+	always    bool     // every attempt fails
+	method    string   // only these requests fail; "" for all
+	path      string   // only requests for this path fail; "" for all
+	except    []string // requests for these paths never fail
+	hold      bool     // the proxy never answers
+	cut       bool     // the proxy closes the connection in the middle of an answer
+	interrupt bool     // the user presses Ctrl-C after ten and a half seconds
 }
 
 var noTrouble trouble
@@ -66,7 +67,7 @@ func (p *troubledProxy) troubleFor(r *http.Request) trouble {
 	if p.seen[request] || (p.trouble.method != "" && p.trouble.method != r.Method) {
 		return noTrouble
 	}
-	if (p.trouble.path != "" && p.trouble.path != r.URL.Path) || p.trouble.except == r.URL.Path {
+	if (p.trouble.path != "" && p.trouble.path != r.URL.Path) || slices.Contains(p.trouble.except, r.URL.Path) {
 		return noTrouble
 	}
 	p.seen[request] = !p.trouble.always

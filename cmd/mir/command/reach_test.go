@@ -218,7 +218,8 @@ func TestALostAnswerLosesNothing(t *testing.T) {
 	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, _ *bubble.Network) {
 		d := newDesk(t)
 		d.must("issuer new --issuer $ISSUER --api-key-file api.key --node $PROXY")
-		lost := trouble{status: http.StatusGatewayTimeout, delivered: true, always: true, except: "/api-key"}
+		lost := trouble{status: http.StatusGatewayTimeout, delivered: true, always: true}
+		lost.except = []string{"/api-key", "/node"} // without these answers, the command would send nothing
 		lostPosts, lostDeletes := lost, lost
 		lostPosts.method = http.MethodPost
 		lostDeletes.method = http.MethodDelete

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/store/kv"
 )
 
@@ -59,7 +60,7 @@ func heldKey(hash string) string { return "held " + hash }
 
 func openCache(folder string) (*cache, error) {
 	c := &cache{path: filepath.Join(folder, "imports.db"), downloads: filepath.Join(folder, "downloads")}
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	if err := keyfile.MakeFolder(folder); err != nil {
 		return nil, cli.Misuse(err)
 	}
 	db, err := kv.OpenBolt(c.path, time.Second)

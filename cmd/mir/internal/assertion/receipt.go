@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/strictjson"
 )
@@ -40,6 +41,7 @@ func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 	}
 	answer, err = withoutPrivate(answer)
 	if err == nil {
+		_ = keyfile.MakeFolder(signer.id.Folder()) // the receipts may be writable although this folder is not
 		err = os.MkdirAll(filepath.Dir(file), 0o700)
 	}
 	if err == nil {

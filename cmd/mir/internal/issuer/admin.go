@@ -72,7 +72,7 @@ func newAdminNewCommand() *cobra.Command {
 			"The organisation then uses `mir issuer new` to create its own signing key, which you never see. A shop\n" +
 			"that sends events uses `mir issuer events setup` instead.",
 		Example: "  mir admin issuer new \"Example News\"\n  mir admin issuer new \"Example News\" --api-key-file " +
-			".mir/api-key",
+			"api-key.txt",
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := issuerName(cmd, name, args)
