@@ -119,3 +119,16 @@ func TestALinkEndsOnlyIfItsSuccessorSaysSomethingElse(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTeamKnowsAnUntitledFileByItsName(t *testing.T) {
+	t.Parallel()
+	w := newTeam(t, audited)
+	owner := w.members[accounts.RoleOwner]
+	signer := owner.approvedKey(t, w.newIssuer(accounts.RoleOwner, "News"), "desk")
+	signer.asserts(t, "NOT_ISSUED_BY", file("untitled"), "originalFilename", "ferry.jpg")
+	signer.asserts(t, "ISSUED_BY", file("titled"), "originalFilename", "quay.jpg", "displayName", "The harbour")
+	for _, path := range []string{"", "/assertions", "/assertions?type=NOT_ISSUED_BY", "/assertions?q=ferry", "/audit"} {
+		owner.wantText("/portal"+path, "ferry.jpg")
+	}
+	owner.wantText("/portal/assertions?q=quay", "The harbour")
+}

@@ -4,6 +4,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/pages/portal"
+	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 )
 
@@ -17,7 +18,7 @@ func portalTargets(a *API, c *gin.Context, v *portal.View) error {
 			continue
 		}
 		read[row.MIR.Target] = true
-		if one, err := a.Assertions.Get(c.Request.Context(), id, nil); err == nil {
+		if one, err := a.Assertions.Get(c.Request.Context(), id, a.callerFor(c, v, row.MIR.Issuer)); err == nil {
 			v.Assertions = append(v.Assertions, one.Assertion)
 		}
 	}
@@ -27,4 +28,13 @@ func portalTargets(a *API, c *gin.Context, v *portal.View) error {
 	err := portalWebhooks(a, c, v)
 	v.Webhooks = append(v.Webhooks, a.Feed.RemovedWebhooks(v.Issuer.ID)...)
 	return err
+}
+
+// callerFor returns the caller that reads the file names of one of the person's issuers, or nil.
+func (a *API) callerFor(c *gin.Context, v *portal.View, issuer string) *hosted.Caller {
+	caller, err := a.Organisations.ActFor(c.Request.Context(), v.Session, issuer)
+	if err != nil {
+		return nil
+	}
+	return &caller
 }

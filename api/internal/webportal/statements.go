@@ -44,14 +44,14 @@ func (a *API) nextStatements(c *gin.Context, v *portal.View, limit int) ([]clien
 	listing.Denials = true
 	listing.Limit, listing.Cursor = limit, v.Cursor
 	denials, next, err := a.Lists.Listed(ctx, listing)
-	if err != nil || v.Query.Get("q") == "" {
-		return denials, next, err
+	if err != nil {
+		return nil, "", err
 	}
 	ids := make([]string, len(denials))
 	for i := range denials {
 		ids[i] = denials[i].ID
 	}
-	denials, err = a.readAssertions(c, v, ids) // with the team's notes, which a search covers too
+	denials, err = a.readAssertions(c, v, ids) // with the files' names and the team's notes
 	return denials, next, err
 }
 

@@ -52,7 +52,7 @@ func portalEarly(a *API, c *gin.Context, v *portal.View) error {
 		ids[i] = early[i].ID
 	}
 	v.MoreEarly = more
-	v.Early, err = a.readAssertions(c, v, ids) // with the team's notes, which their successors keep
+	v.Early, err = a.readAssertions(c, v, ids) // with the files' names
 	return err
 }
 

@@ -60,7 +60,7 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"isWayOut": isWayOut, "formerKeys": formerKeys, "leftoversOf": leftoversOf,
 		"keysByPerson": keysByPerson, "showsRecord": showsRecord, "contains": slices.Contains[[]string],
 		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning,
-		"signOf": signOf, "meaningOf": meaningOf, "haveSeveralKeys": haveSeveralKeys,
+		"fileName": fileName, "signOf": signOf, "meaningOf": meaningOf, "haveSeveralKeys": haveSeveralKeys,
 		"day": l.Date, "device": func(stored string) string { return accounts.TranslateDevice(stored, l) },
 		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))

@@ -20,7 +20,7 @@ func (v *View) Wants(a *client.Assertion) bool {
 		state != "" && state != StateContested && state != cmp.Or(a.Revocation, "ACTIVE") {
 		return false
 	}
-	texts := []string{a.ID, a.ArtifactHash, a.Scope, a.Context, a.Note}
+	texts := []string{a.ID, a.ArtifactHash, a.Scope, a.Context, a.Note, a.OriginalFilename}
 	if m := a.Metadata; m != nil {
 		texts = append(append(texts, m.DisplayName, m.OriginalFilename, m.Context), m.Tags...)
 	}
@@ -49,8 +49,12 @@ func fold(text string) string {
 	return norm.NFC.String(strings.Map(withoutAccent, norm.NFD.String(text)))
 }
 
-// title returns what an assertion is called in lists.
+// fileName returns the name of an assertion's file, or "". Earlier releases have put it into the metadata.
+func fileName(a *client.Assertion) string {
+	return cmp.Or(a.OriginalFilename, cmp.Or(a.Metadata, new(client.Metadata)).OriginalFilename)
+}
+
+// title returns what an assertion is called in the team's lists.
 func title(a *client.Assertion) string {
-	m := cmp.Or(a.Metadata, new(client.Metadata))
-	return cmp.Or(m.DisplayName, m.OriginalFilename, a.ArtifactHash)
+	return cmp.Or(cmp.Or(a.Metadata, new(client.Metadata)).DisplayName, fileName(a), a.ArtifactHash)
 }

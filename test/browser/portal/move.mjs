@@ -43,6 +43,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await choose(page, "Key file", key);
   await type(page, "Passphrase of the file", passphrase);
   await push(page, "Import");
+  await push(page, "Yes, continue");
   await see(page, "The key is ready.");
   await follow(page, "Domain and name");
   await connectDomain(page, "valley.test");

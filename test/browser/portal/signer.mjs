@@ -35,7 +35,7 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   const ferry = file("ferry terminal.jpg"), storm = file("storm.jpg");
   await choose(page, "Choose files", ferry, storm, file("failed.mp4", "<!DOCTYPE html><title>404</title>"));
   await see(page, "the error page of a download");
-  await type(page, "Display name: ferry", "The ferry terminal");
+  await type(page, "Public title (optional): ferry", "The ferry terminal");
   await type(page, "Context", "The morning after the storm.");
   await unfold(page, "Tags, note and privacy");
   await type(page, "Tags", "weather, Q4");
@@ -81,12 +81,12 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await see(page, "The DNS records of harbour.test are in place.");
 
   await follow(page, "Statements");
-  await type(page, "Name, tag", "EMBARGOED ferry");
+  await type(page, "Title, file name", "EMBARGOED ferry");
   await loading(page, () => push(page, "Search"));
   assert.equal(await page.locator("main li").count(), 1);
   await follow(page, "The ferry terminal");
-  await unfold(page, "Edit the name");
-  await type(page, "Display name", "The terminal");
+  await unfold(page, "Edit the title");
+  await type(page, "Public title", "The terminal");
   await push(page, "Save");
   await page.getByRole("heading", { name: "The terminal" }).waitFor();
   await unfold(page, "Replace this statement");
@@ -186,11 +186,11 @@ test("an issuer of the command line moves in", async (t) => {
   await follow(page, "Match a file");
   await choose(page, "Choose files", old, file("other.jpg"));
   await see(page, "You have not said anything about this exact file");
-  await enter(page.getByLabel("Also publish the file name “1962.jpg”"), "Space");
+  await see(page, "The file name “1962.jpg” will be saved, but not published.");
   await look(page, "portal-match");
   await push(page, "Publish the missing details");
   await see(page, "Saved.");
-  assert.equal(lookUp(old)[0].metadata.originalFilename, "1962.jpg");
+  assert.deepEqual(lookUp(old)[0].metadata, { artifactMimeType: "image/jpeg", artifactByteSize: old.content.length });
 
   await follow(page, "Sign files");
   await unfold(page, "Import a key");
@@ -200,15 +200,21 @@ test("an issuer of the command line moves in", async (t) => {
     [pem, "wrong", "passphrase is incorrect"], [pem.slice(0, 150), passphrase, "cut off"],
     [publicKey.export({ type: "spki", format: "pem" }), passphrase, "has no private key"],
     [privateKey.export({ type: "pkcs8", format: "pem" }), passphrase, "neither Ed25519 nor ES256"],
-    [plain, "short", "has no passphrase yet"], [plain, passphrase, "The key is ready."],
+    [plain, "short", "has no passphrase yet"],
   ]) await importKey(page, file("key.pem", content), typed, outcome);
+  const keyCount = () => JSON.parse(mir("issuer", "show", issuer, "--json")).keys.length;
+  for (const [answer, outcome, keys] of [["Cancel", "Nothing was changed.", 1], ["Yes, continue", "The key is ready.", 2]]) {
+    await importKey(page, file("key.pem", plain), passphrase, "This signer has never had the key");
+    await push(page, answer);
+    await see(page, outcome);
+    assert.equal(keyCount(), keys, `the signer's keys after “${answer}”`);
+  }
   await unfold(page, "Import a key");
   await importKey(page, file("key.pem", Buffer.from(`\ufeff${pem.replaceAll("\n", "\r\n")}`, "utf16le")), passphrase, "The key is ready.");
 
   // More than the node takes at once.
   const many = Array.from({ length: 64 }, (_, i) => file(`fake-${i}.mp4`));
   await choose(page, "Choose files", many[0]);
-  await enter(page.getByLabel("Publish the file names"), "Space");
   const session = await page.context().newCDPSession(page), data = { items: [], files: many.slice(1).map((f) => f.path), dragOperationsMask: 1 };
   for (const type of ["dragEnter", "dragOver", "drop"]) await session.send("Input.dispatchDragEvent", { type, x: 20, y: 400, data });
   await see(page, many[63].hash);

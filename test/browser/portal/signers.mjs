@@ -214,7 +214,7 @@ test("the portal names the command for several sound tracks, and completes an in
   film("interview", "we speak English");
   speak("dubbed.webm", "wir sprechen Deutsch");
   const video = fileAt(ffmpeg("-i interview.webm -i dubbed.webm -map 0 -map 1 -c copy bilingual.webm"));
-  const advice = /several sound tracks.*no sound code.*mir assertion match --no-filename --detail-code/;
+  const advice = /several sound tracks.*no sound code.*mir assertion match --detail-code/;
 
   await page.route("**/content-code", (route) =>
     route.request().postData().includes("frame.2") ? route.abort() : route.continue(),

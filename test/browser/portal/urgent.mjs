@@ -132,7 +132,7 @@ test("a press officer with a video", async (t) => {
 
     const active = lookUp({ hash: video.path }).filter(({ revoked }) => !revoked);
     const facts = active.map((a) => [a.type, a.anchor, a.domainWhenLogged, a.metadata.displayName]);
-    assert.deepEqual(facts, [["NOT_ISSUED_BY", "domain", undefined, "mayor.webm"]]);
+    assert.deepEqual(facts, [["NOT_ISSUED_BY", "domain", undefined, undefined]]);
     const copy = transcode(`-i mayor.webm -vf scale=288:162 ${VP8} mayor-copy.webm`);
     assert.match(lookUpCopy(copy), /riverton\.test says[^.]*not theirs.*in the sound or in six frames/);
   });

@@ -4,7 +4,7 @@ import { addPasskey, ask, element, readPage, Refusal, run, text, usePasskey } fr
 /**
  * An action gets the data-id of its button or form, and returns what to tell the person. If the node wants a
  * confirmation, it is run again after it.
- * @typedef {(id: string, data: FormData, form: HTMLFormElement) => Promise<string | void>} Action
+ * @typedef {(id: string, data: FormData, form: HTMLFormElement) => Promise<string | Node | void>} Action
  * @type {Record<string, Action>}
  */
 const actions = {};

@@ -1,11 +1,19 @@
-// The part of "Match a file" that lists what a file would add to its statements, and publishes it. A statement may
-// lack a name because its signer has withheld it, so a name is only added if its box is ticked.
-import { element as make, say } from "../../js/dom.js";
+// The part of "Match a file" that lists what a file would add to its statements, and publishes it.
+import { element as make } from "../../js/dom.js";
 import { metadataOf } from "./artifact.js";
-import { ask, run, text } from "./common.js";
+import { ask, issuer, run, text } from "./common.js";
 import { patiently } from "./many.js";
+import { teamDetailsOf } from "./teamdetails.js";
 
-/** @typedef {{id: string, type: string, signed: Record<string, unknown>, metadata?: Record<string, unknown>}} Own */
+/**
+ * One of the issuer's statements.
+ * @typedef {object} Own
+ * @property {string} id
+ * @property {string} type
+ * @property {{id: string}} issuer
+ * @property {Record<string, unknown>} signed
+ * @property {Record<string, unknown>} [metadata]
+ */
 /**
  * Something that can be published.
  * @typedef {object} Addition
@@ -35,33 +43,51 @@ function filling(statements, values) {
 }
 
 /**
+ * Returns the addition that saves a file's name for the team, unless the node has a name already. The name belongs
+ * to the file, so one statement is enough.
+ * @param {Own | undefined} statement @param {string} originalFilename @returns {Promise<Addition>}
+ */
+async function naming(statement, originalFilename) {
+  let isMissing = statement !== undefined && !(await teamDetailsOf(statement.id)).fileName;
+  return {
+    lines: () => (isMissing ? [text("do.match.name", originalFilename)] : []),
+    async publish() {
+      await patiently(() => ask("PATCH", `/assertions/${statement?.id}`, { originalFilename }));
+      isMissing = false;
+    },
+  };
+}
+
+/**
  * Appends the list of what a file would add, with the button that publishes it. It returns the function that brings
  * the list up to date.
  * @param {HTMLElement} place @param {File} file @param {Own[]} statements those in force @param {Addition} codes
  */
-export function offerAdditions(place, file, statements, codes) {
-  const { displayName, originalFilename, ...facts } = metadataOf(file);
-  const names = filling(statements, { displayName, originalFilename });
-  const others = [filling(statements, facts), codes];
-
-  const box = Object.assign(make("input", ""), { type: "checkbox" });
-  const question = make("label", "tick", box, make("span", "", ...say("do.match.name", originalFilename)));
-  const list = make("ul", "");
-  const button = make("button", "", text("do.match.fill"));
-  const offer = make("div", "additions", make("p", "", text("do.match.adds")), list, button);
-  const chosen = () => (box.checked ? [names, ...others] : others).filter(({ lines }) => lines().length > 0);
+export async function offerAdditions(place, file, statements, codes) {
+  const { originalFilename, ...facts } = metadataOf(file);
+  const name = await naming(
+    statements.find((statement) => statement.issuer.id === issuer),
+    originalFilename,
+  );
+  const published = [filling(statements, facts), codes];
+  const slot = make("div", "");
+  const button = make("button", "");
 
   function update() {
-    const lines = chosen().flatMap((addition) => addition.lines());
-    list.replaceChildren(...lines.map((line) => make("li", "", line)));
-    if (names.lines().length === 0) question.remove();
-    if (lines.length === 0) offer.remove();
-    else if (!offer.isConnected) slot.append(offer);
+    const items = published.flatMap(({ lines }) => lines()).map((line) => make("li", "", line));
+    const parts = items.length > 0 ? [make("p", "", text("do.match.adds")), make("ul", "", ...items)] : [];
+    const all = [...parts, ...name.lines().map((line) => make("small", "", line))];
+    button.textContent = text(items.length > 0 ? "do.match.fill" : "do.match.name.save");
+    const hadFocus = button.matches(":focus");
+    slot.replaceChildren(all.length > 0 ? make("div", "additions", ...all, button) : "");
+    if (hadFocus) button.focus();
   }
 
   async function publish() {
     try {
-      for (const addition of chosen()) await addition.publish();
+      for (const addition of [name, ...published]) {
+        if (addition.lines().length > 0) await addition.publish();
+      }
       place.querySelector("a")?.focus();
     } finally {
       update();
@@ -69,8 +95,6 @@ export function offerAdditions(place, file, statements, codes) {
     return text("do.saved");
   }
 
-  const slot = make("div", "", question);
-  box.addEventListener("change", update);
   button.addEventListener("click", () => run(button, publish));
   place.append(slot);
   update();

@@ -38,9 +38,11 @@ export async function capture(file, progress) {
   }
 }
 
-/** The browser goes by a file's name for its type, so none of this is signed. @param {File} file */
+/**
+ * The browser goes by a file's name for its type, so none of this is signed. The node keeps the name for the team.
+ * @param {File} file
+ */
 export const metadataOf = (file) => ({
-  displayName: [...nameOf(file)].slice(0, 200).join(""),
   originalFilename: nameOf(file),
   artifactMimeType: file.type || "application/octet-stream",
   artifactByteSize: file.size,

@@ -1,12 +1,13 @@
 // The page of one assertion: edit, supersede, revoke.
-import { define, leave, refresh } from "./actions.js";
+import { element as make } from "../../js/dom.js";
+import { define, leave } from "./actions.js";
 import { ask, element, pageOf, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { membersOf } from "./portal.js";
 import { resumeWatching, watchOnNextPage } from "./publication.js";
 import { previewFor, sayingOf, tagsOf } from "./saying.js";
 import { neededBySuccessor, showNeeded, warnOnPageOf } from "./successor.js";
-import { supersede } from "./supersede.js";
+import { latestOf, supersede } from "./supersede.js";
 import { showUnsigned } from "./unsigned.js";
 
 const assertionId = element("#record").dataset.id ?? "";
@@ -15,14 +16,36 @@ const hash = element("#record").dataset.hash ?? "";
 previewFor({ hash, replaces: assertionId });
 resumeWatching(element("#record"));
 showNeeded(assertionId, element("#record"));
-showKept();
 
-/** Shows the names and tags that a replacement would keep, unless the statement can no longer be replaced. */
-function showKept() {
+/** The title and the tags that the preview shows, as JSON. */
+let shown = "";
+showPresent();
+
+/**
+ * Shows the title and the tags that a replacement would keep, and reports whether they were shown already.
+ * @param {import("./supersede.js").Metadata} metadata
+ */
+function showKept({ displayName = "", originalFilename, tags = [] }) {
+  const titles = displayName === originalFilename ? [] : [displayName]; // the node drops a file's name
+  showUnsigned(titles, tags);
+  const before = shown;
+  shown = JSON.stringify([titles, tags]);
+  return shown === before;
+}
+
+/** Brings the preview up to date, unless the statement can no longer be replaced. If it fails, signing catches up. */
+async function showPresent() {
   if (!document.querySelector("#unsigned")) return;
-  const saved = (/** @type {string} */ name) => element(`[name=${name}]`, HTMLInputElement).defaultValue;
-  const names = { displayName: saved("displayName"), originalFilename: saved("originalFilename") };
-  showUnsigned([names], tagsOf(saved("tags")));
+  const answer = await ask("GET", path).catch(() => undefined);
+  if (answer) showKept(answer.assertion.metadata ?? {});
+}
+
+/** Says that the statement has ended in the meantime, and links to its successor if it has one. */
+async function endedMeanwhile() {
+  const latest = await latestOf({ id: assertionId });
+  if (latest.id === assertionId) return text("do.ended");
+  const link = Object.assign(make("a", "", text("do.replaced.open")), { href: pageOf(latest.id) });
+  return make("span", "bad", text("do.replaced"), " ", link);
 }
 
 define({
@@ -35,22 +58,26 @@ define({
     const changes = Object.fromEntries(changed.map(({ name }) => [name, members[name] ?? null]));
     if (changed.length > 0) await ask("PATCH", path, changes);
     for (const field of changed) field.defaultValue = field.value;
-    showKept();
+    await showPresent();
     return text("do.saved");
   },
   async supersede(_, __, form) {
     const saying = await sayingOf(form, hash);
     const sign = await signer();
-    const note = element("[name=note]", HTMLTextAreaElement).defaultValue;
     const needed = await neededBySuccessor(assertionId, saying.type);
-    const successor = await supersede(sign, assertionId, note, saying);
-    if (!successor) return refresh().then(() => text("do.ended"));
+    const successor = await supersede(sign, assertionId, saying, (kept) => {
+      if (!showKept(kept)) throw new Error(text("do.kept.changed"));
+    });
+    if (!successor) return endedMeanwhile();
     warnOnPageOf(successor.id, needed);
     watchOnNextPage();
     await leave(pageOf(successor.id));
   },
   async revoke(_, __, form) {
     const sign = await signer();
+    // The node can withhold a statement, which its issuer may still withdraw.
+    const present = await ask("GET", path).catch(() => undefined);
+    if (present?.assertion.supersededBy) return endedMeanwhile();
     const { assertion } = await ask(
       "POST",
       `${path}/revoke`,

@@ -54,8 +54,19 @@ export async function request(method, path, body, headers = {}) {
   if (answer.status === 401 && issuer && !(await fetch("/auth/session")).ok) {
     throw new Refusal(401, { error: text("do.out") });
   }
-  if (!answer.ok) throw new Refusal(answer.status, await answer.json().catch(() => ({})), answer.headers);
-  return answer;
+  if (answer.ok) return answer;
+  const refusal = new Refusal(answer.status, await answer.json().catch(() => ({})), answer.headers);
+  if (refusal.status === 403 && !refusal.confirm) await checkMembership();
+  throw refusal;
+}
+
+/** Throws if the person has been removed from the team of the page's issuer since the page was loaded. */
+export async function checkMembership() {
+  const { team } = element("main").dataset;
+  if (!team) return;
+  /** @type {{organisations?: {id: string}[]}} */
+  const { organisations } = await fetch("/orgs").then((answer) => answer.json()).catch(() => ({}));
+  if (organisations?.every(({ id }) => id !== team)) throw new Refusal(403, { error: text("do.removed") });
 }
 
 /** Is request, and returns the JSON. @param {Parameters<typeof request>} asked */
@@ -181,7 +192,7 @@ export function element(selector, kind, within = document) {
 /**
  * Does the work of a button, which does nothing else meanwhile, and says beside it what came of that.
  * @param {HTMLElement} button
- * @param {() => Promise<string | void>} work
+ * @param {() => Promise<string | Node | void>} work
  */
 export async function run(button, work) {
   if (button.ariaBusy === "true") return;
@@ -190,7 +201,7 @@ export async function run(button, work) {
   message.classList.remove("bad");
   button.ariaBusy = button.ariaDisabled = "true"; // disabled would take the focus away
   try {
-    message.textContent = await work() ?? "";
+    message.replaceChildren(await work() ?? "");
   } catch (error) {
     message.textContent = error instanceof Error ? error.message : String(error);
     message.classList.add("bad");

@@ -7,11 +7,17 @@ import { patiently } from "./many.js";
 import { watchPublication } from "./publication.js";
 import { supersede } from "./supersede.js";
 
+const listed = () => [...document.querySelectorAll("[data-early]")];
+
 define({
   async "sign-again"() {
-    const rows = [...document.querySelectorAll("[data-early]")];
-    const message = element(".message", undefined, rows[0].closest("section") ?? document);
+    const seen = listed();
+    const message = element(".message", undefined, seen[0].closest("section") ?? document);
     const sign = await signer();
+    await refresh(); // a colleague may have edited a title
+    const rows = listed();
+    const wasSeen = (/** @type {Element} */ row) => seen.some((before) => before.isEqualNode(row));
+    if (!rows.every(wasSeen)) throw new Error(text("do.early.changed"));
     let signed = 0;
     const summary = () => text("do.early.signed", signed, rows.length);
     /** @type {unknown} */
@@ -19,9 +25,8 @@ define({
     for (const row of rows) {
       message.textContent = `${summary()} ${text("do.working")}`;
       const id = row.getAttribute("data-early") ?? "";
-      const note = row.getAttribute("data-note") ?? "";
       try {
-        if (await patiently(() => supersede(sign, id, note))) signed++;
+        if (await patiently(() => supersede(sign, id))) signed++;
       } catch (error) {
         failure = error;
         if (!(error instanceof Refusal && error.status === 400)) break; // the next one would fail too

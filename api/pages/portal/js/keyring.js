@@ -1,7 +1,7 @@
 // The issuer's private keys in this browser. At rest they are encrypted; unlocked, they live as long as the page.
 import { reason } from "../../js/dom.js";
 import { choice } from "./actions.js";
-import { ask, element, issuer, nodeTime, text } from "./common.js";
+import { ask, checkMembership, element, issuer, nodeTime, text } from "./common.js";
 import { fromHex, random, readKeyFile, toBase64, toHex } from "./keyfile.js";
 import { nameOf, noteOn } from "./teamkeys.js";
 
@@ -114,7 +114,10 @@ export async function unlock(key) {
 export async function signer() {
   const keys = await heldKeys(), key = keys.find(({ state }) => state === "active")?.key;
   const waits = keys.some((other) => noteOn(other.key.fingerprint).state === "waiting");
-  if (!key) throw new Error(text(waits ? "do.key.waits" : "do.key.needed"));
+  if (!key) {
+    await checkMembership(); // removing a member revokes their keys
+    throw new Error(text(waits ? "do.key.waits" : "do.key.needed"));
+  }
   const sign = await unlock(key);
   return async (/** @type {object} */ members) => {
     const all = { version: 1, issuerId: issuer, timestamp: nodeTime().toISOString(), ...members };

@@ -2,12 +2,12 @@
 import { element as make, reason } from "../../js/dom.js";
 import { textOf } from "../../js/files.js";
 import { newPrivateKey } from "../../js/newkey.js";
-import { confirming, define, refresh } from "./actions.js";
+import { confirming, define, refresh, sure } from "./actions.js";
 import { addPasskey, ask, buttonFor, download, element, hasPasskeys, issuer, text } from "./common.js";
 import { endorse, endorseNewKey, offerApprovals } from "./endorse.js";
 import { readKeyFile, writeKeyFile } from "./keyfile.js";
 import { algorithms, forget, held, heldKeys, keep, labelOf, load, sealWithPasskey, unlock, unseal } from "./keyring.js";
-import { changeNote, noteOn } from "./teamkeys.js";
+import { changeNote, nameOf, noteOn } from "./teamkeys.js";
 
 const MIN_PASSPHRASE = 12, MAX_KEY_FILE = 64 << 10;
 
@@ -143,6 +143,10 @@ const actions = {
     if (!file.includes("BEGIN ENCRYPTED") && passphrase.length < MIN_PASSPHRASE) {
       throw new Error(text("do.key.short"));
     }
+    const { algorithm, fingerprint } = await load(pkcs8);
+    const isKnown = Boolean(noteOn(fingerprint).state);
+    const question = text("do.key.foreign", nameOf(algorithm, fingerprint));
+    if (!isKnown && !await sure(element("button", HTMLButtonElement, form), question)) return text("do.nothing");
     return (await add(pkcs8, passphrase, true, form)).outcome;
   },
   async "seal-key"(fingerprint) {

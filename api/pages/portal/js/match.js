@@ -143,7 +143,7 @@ async function match(file, found, progress) {
   matched.note.textContent = matched.lacksContentCodes() ? text("do.code.missing") : lacking(matched.codes);
   found.append(matched.note);
   const missingCodes = { lines: () => matched.missingCodes(), publish: () => matched.mend() };
-  matched.updateList = offerAdditions(found, file, active, missingCodes);
+  matched.updateList = await offerAdditions(found, file, active, missingCodes);
   await matched.offerDetail();
 }
 

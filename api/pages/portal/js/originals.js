@@ -3,6 +3,7 @@
 import { element as make, say } from "../../js/dom.js";
 import { ask, issuer, linkTo, pageOf, text } from "./common.js";
 import { patiently } from "./many.js";
+import { teamDetailsOf } from "./teamdetails.js";
 
 /** @typedef {{id: string, type: string, artifactHash: string, metadata?: Record<string, string>}} Published */
 
@@ -22,13 +23,18 @@ export async function ownLookalikes(hash, { code, list, video }) {
   return [...new Map(claimed.map((one) => [one.id, one])).values()];
 }
 
-/** Returns a link to one of the issuer's statements. @param {Published} statement */
-export const linkToOwn = ({ id, artifactHash, metadata }) =>
-  linkTo(pageOf(id), metadata?.displayName || metadata?.originalFilename || artifactHash);
+/**
+ * Returns a link to one of the issuer's statements, which names its title, or else its file. It never rejects.
+ * @param {Published} statement
+ */
+export async function linkToOwn({ id, artifactHash, metadata }) {
+  const name = metadata?.displayName || (await teamDetailsOf(id).catch(() => undefined))?.fileName;
+  return linkTo(pageOf(id), name || artifactHash);
+}
 
 /** Returns the warning about a file. @param {string} name @param {Published[]} lookalikes */
-export function warningAbout(name, lookalikes) {
-  const links = lookalikes.map((one) => make("li", "", linkToOwn(one)));
+export async function warningAbout(name, lookalikes) {
+  const links = (await Promise.all(lookalikes.map(linkToOwn))).map((link) => make("li", "", link));
   const heading = make("strong", "", ...say("do.original", name));
   return make("div", "caution", heading, make("ul", "", ...links), text("do.original.why"));
 }

@@ -1,9 +1,60 @@
-// Tells somebody who signs a file again which codes its statement lacks. If the answer to the first attempt was
-// lost, the node has the statement, but the page never sent the codes.
+// What happens when somebody signs a file again. A signer has one statement of each type about a file, so a different
+// one can only replace it. The same one may lack its codes: if the answer to the first attempt was lost, the node has
+// the statement, but the page never sent them.
 import { element as make } from "../../js/dom.js";
-import { issuer, linkTo, text } from "./common.js";
+import { ownAssertions } from "./artifact.js";
+import { issuer, linkTo, pageOf, text } from "./common.js";
 import { publishedNames } from "./records.js";
+import { meaningOf } from "./saying.js";
 import { familyOf, isDetailed, missing } from "./signing.js";
+
+/** @typedef {{id: string, type: string, signed: {scope?: string, disputes?: string, context?: string}}} Earlier */
+
+/**
+ * Returns the issuer's active statement about a file that has a type, or its opposite.
+ * @param {string} hash @param {string} type @returns {Promise<Earlier | undefined>}
+ */
+export async function earlierStatement(hash, type) {
+  const excluded = type.endsWith("ISSUED_BY") ? ["ISSUED_BY", "NOT_ISSUED_BY"] : [type];
+  return (await ownAssertions(hash)).find((a) => !a.revoked && excluded.includes(a.type));
+}
+
+/**
+ * Reports whether an earlier statement of the same type already says all that a new one would.
+ * @param {Earlier} earlier @param {import("./supersede.js").Saying} saying
+ */
+export function isRepeat({ signed }, { scope, disputes, context }) {
+  const addsNothing = (/** @type {unknown} */ now, /** @type {unknown} */ before) => !now || now === before;
+  return (
+    addsNothing(scope, signed.scope) && addsNothing(disputes, signed.disputes) && addsNothing(context, signed.context)
+  );
+}
+
+/** The part of a file's row that shows the present statement, with a box for replacing it. */
+export class ReplacementOffer {
+  place = make("div", "on-record");
+  #box = Object.assign(make("input", ""), { type: "checkbox" });
+  #offered = "";
+
+  /** @param {Earlier} earlier */
+  show({ id, type, signed: { scope, context } }) {
+    this.#offered = id;
+    const present = make("p", "", text("do.differs.present"), " ", linkTo(pageOf(id), meaningOf({ type, scope })));
+    if (context) present.append(" ", make("q", "", make("bdi", "", context)));
+    const question = make("label", "tick", this.#box, text("do.differs.replace"));
+    this.place.replaceChildren(make("div", "caution replacement", present, question));
+  }
+
+  withdraw() {
+    this.#box.checked = false;
+    this.place.replaceChildren();
+  }
+
+  /** Returns the ID of the statement that the signer has chosen to replace, if any. */
+  accepted() {
+    return this.#box.checked ? this.#offered : undefined;
+  }
+}
 
 /**
  * Returns a warning that names the missing codes and says how to add them, or undefined if none is missing.

@@ -269,3 +269,14 @@ export function clearSaying() {
   saying.kind.value = "";
   saying.update();
 }
+
+/**
+ * Returns the choice of the form that a statement stands for: its label, or else its type and details.
+ * @param {{type: string, scope?: unknown}} statement
+ */
+export function meaningOf({ type, scope }) {
+  const kind = text(`portal.type.${type}`);
+  if (!scope) return kind;
+  const options = [...(saying?.kind.options ?? [])];
+  return options.find(({ value, dataset }) => value === type && dataset.scope === scope)?.text ?? `${kind}: ${scope}`;
+}

@@ -48,8 +48,8 @@ async function searchTwins(type, codes) {
 }
 
 /** @param {Statement} statement @param {{frames?: Track, sound?: Track}} tracks */
-function noteAbout(statement, { frames, sound }) {
-  const link = linkToOwn(statement);
+async function noteAbout(statement, { frames, sound }) {
+  const link = await linkToOwn(statement);
   if (isChanged(frames) || isChanged(sound)) {
     return make("p", "hint", text(`do.twin.differs.${statement.type}`), " ", link);
   }
@@ -67,10 +67,11 @@ async function compareWithTwins(file, type, options) {
   const recording = new Recording(file, { film, ...options });
   const results = await recording.compare(twins);
   if (recording.problems.frames) throw new Error(explain(recording.problems, "js.code.lookup"));
-  return twins.flatMap(({ statement, grade }, i) => {
+  const notes = twins.flatMap(({ statement, grade }, i) => {
     const { tracks } = results[i];
     return grade === "strong" || isUnchanged(tracks.frames) ? [noteAbout(statement, tracks)] : [];
   });
+  return Promise.all(notes);
 }
 
 /**
