@@ -134,7 +134,7 @@ func newDesk(t *testing.T) *desk {
 	d.must("cluster publish $DOMAIN --dir $CLUSTER --key domain.pem")
 	d.must("cluster publish $DOMAIN --dir $CLUSTER --key first.pem")
 	d.must("key revoke $DOMAIN --key first.pem --network development --save revocation.json")
-	d.write("claims.ndjson", d.must("claim sign events.csv --key domain.pem --domain $DOMAIN"))
+	d.write("claims.ndjson", d.must("claim sign events.csv --guessable-ids --key domain.pem --domain $DOMAIN"))
 	d.keep(`ISSUER=issuer_\w+`, d.must("admin issuer new Shop --api-key-file api.key"))
 	return d
 }

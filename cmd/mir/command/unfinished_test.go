@@ -85,7 +85,7 @@ func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
 
 		// A repeat gets past the item that the first run has dealt with.
 		d.keep(`FIRST=claim_\w+`, d.must("claim submit claims.ndjson --json"))
-		d.write("more.ndjson", d.must("claim sign events.csv --key first.pem --domain $DOMAIN"))
+		d.write("more.ndjson", d.must("claim sign events.csv --guessable-ids --key first.pem --domain $DOMAIN"))
 		d.keep(`SECOND=claim_\w+`, d.must("claim submit more.ndjson --json"))
 		const erase = "admin erase $FIRST $SECOND --reason Requested --operator $PROXY"
 		d.expect(lost, erase, 3, "may have carried out")

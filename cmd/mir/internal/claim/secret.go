@@ -20,12 +20,16 @@ const (
 	maxSecretBytes = 64 << 10
 )
 
-// addSecretFlags adds the flags that readSecret reads.
+// addSecretFlags adds the flags about the secret, which newSubjects reads.
 func addSecretFlags(cmd *cobra.Command) {
 	cmd.Flags().String(flagSecretFile, "", "file with the domain's secret, to derive subjects with HMAC-SHA256")
 	cmd.Flags().Bool(flagSecretAsIs, false,
 		"use every byte of the secret's file, including a byte order mark, without a warning;\n"+
 			"use this if earlier subjects were derived that way")
+	cmd.Flags().Bool(flagGuessable, false,
+		"hash short IDs without a secret, which lets anybody find their users' claims;\n"+
+			"use this only if earlier subjects were derived that way")
+	cmd.MarkFlagsMutuallyExclusive(flagSecretFile, flagGuessable)
 }
 
 // readSecret reads the domain's secret, nil if there is none.

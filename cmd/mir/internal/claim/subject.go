@@ -17,6 +17,7 @@ const (
 	flagUserAsIs   = "user-as-is"
 	flagSecretFile = "secret-file"
 	flagSecretAsIs = "secret-as-is"
+	flagGuessable  = "guessable-ids"
 )
 
 // NewSubjectCommand returns `mir subject`.
@@ -26,9 +27,8 @@ func NewSubjectCommand() *cobra.Command {
 		Use:   "subject --domain DOMAIN --user ID [--secret-file FILE]",
 		Short: "Derive a subject from a user's ID",
 		Long: "Prints the subject that stands for a user in a domain's claims: the hex SHA-256 of \"domain:ID\", or\n" +
-			"with a secret its HMAC-SHA256, which cannot be guessed. Use the HMAC for any ID that is not long and\n" +
-			"random; email addresses and phone numbers are refused without it. Keep the secret: with another one,\n" +
-			"the same user gets another subject.\n\n" +
+			"with a secret its HMAC-SHA256, which cannot be guessed. Only long, random IDs such as UUIDs are\n" +
+			"accepted without a secret. Keep the secret: with another one, the same user gets another subject.\n\n" +
 			"With --user - it reads a list from standard input, one ID per line, and prints one subject per line in\n" +
 			"the same order. It stops at the first line without a valid ID, and the error names it. Rows of a\n" +
 			"table, the name of a column, and what spreadsheets write into broken cells are not valid IDs.\n" +
@@ -122,25 +122,27 @@ func identifying(user string) string {
 // minEntropyBits is the protocol's minimum for hashing an ID without a secret (section 3).
 const minEntropyBits = 128
 
-// guessable reports whether an ID has less than minEntropyBits even if each character was random.
+// guessable reports whether an ID has less than minEntropyBits even if each character was random. Digits
+// count as hexadecimal, because a random ID may happen to have no letter.
 func guessable(user string) bool {
-	count, alphabet := 0.0, 10.0
+	var characters, separators float64
+	alphabet := 16.0
 	for _, r := range strings.ToLower(user) {
 		switch {
-		case r >= '0' && r <= '9':
-		case r >= 'a' && r <= 'f':
-			alphabet = max(alphabet, 16)
+		case (r >= '0' && r <= '9') || (r >= 'a' && r <= 'f'):
 		case r >= 'g' && r <= 'z':
 			alphabet = max(alphabet, 36)
 		case r == '-' || r == '_':
-			continue // mostly separators
+			separators++
+			continue
 		default:
 			alphabet = 95
 		}
-		count++
+		characters++
 	}
-	if alphabet == 36 && user != strings.ToLower(user) {
-		alphabet = 62
+	if alphabet == 36 && user != strings.ToLower(user) { // base64url, in which the separators are digits
+		alphabet = 64
+		characters += separators
 	}
-	return count*math.Log2(alphabet) < minEntropyBits
+	return characters*math.Log2(alphabet) < minEntropyBits
 }

@@ -36,13 +36,22 @@ type subjects struct {
 	secret []byte
 	asIs   bool     // IDs are used byte for byte
 	warned sync.Map // the texts of warnings: one of each is enough
+
+	allowGuessable bool // a guessable ID gets a plain hash, as the domain's earlier subjects have
 }
 
 func newSubjects(cmd *cobra.Command) (*subjects, error) {
 	secret, err := readSecret(cmd)
 	asIs := cli.Flag(cmd, flagUserAsIs) == "true"
-	return &subjects{cmd: cmd, secret: secret, asIs: asIs}, err
+	allowGuessable := cli.Flag(cmd, flagGuessable) == "true"
+	return &subjects{cmd: cmd, secret: secret, asIs: asIs, allowGuessable: allowGuessable}, err
 }
+
+var errGuessable = cli.Rejected(cli.WithHint(
+	"the ID is short enough to be guessed, so anybody could find this user's claims under its plain hash",
+	"Add --"+flagSecretFile+" with your domain's secret, or create one with `openssl rand -hex 32`. A new secret "+
+		"changes your existing subjects. To continue or erase claims that you have signed without one, add --"+
+		flagGuessable+"."))
 
 // warn warns about an ID that may be wrong, once for all IDs.
 func (s *subjects) warn(text string) {
@@ -68,9 +77,8 @@ func (s *subjects) of(host, text string) (string, error) {
 		return "", cli.Rejected(cli.WithHint("the ID looks like "+kind+", and a plain hash of one can be guessed",
 			"Give a secret with --secret-file for HMAC-SHA256, or use an ID that reveals nothing about the user."))
 	}
-	if guessable(user) {
-		s.warn("an ID this short can be found by trying all of them: the protocol requires HMAC here, with --" +
-			flagSecretFile)
+	if guessable(user) && !s.allowGuessable {
+		return "", errGuessable
 	}
 	return protocol.Subject(host, user), nil
 }
