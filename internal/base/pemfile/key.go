@@ -2,6 +2,7 @@ package pemfile
 
 import (
 	"bytes"
+	"crypto"
 	"crypto/ed25519"
 	"crypto/x509"
 	"encoding/pem"
@@ -73,8 +74,8 @@ func ReadKey(path string) (any, error) {
 	return nil, fmt.Errorf("%s holds an %s key, but domains and nodes sign only with Ed25519", path, Algorithm(key))
 }
 
-// ReadKeyBlock returns the block of a file's first private key or, if there is none, of its only
-// public key. The error wraps fs.ErrNotExist if there is no such file.
+// ReadKeyBlock returns the block of a file's only key. A private key may stand beside its own public
+// half, and other blocks are ignored. The error wraps fs.ErrNotExist if there is no such file.
 func ReadKeyBlock(path string) (*pem.Block, error) {
 	blocks, err := ReadBlocks(path)
 	if err != nil {
@@ -83,24 +84,41 @@ func ReadKeyBlock(path string) (*pem.Block, error) {
 	if len(blocks) == 0 {
 		return nil, fmt.Errorf("%s is not a PEM file: a key file starts with -----BEGIN %s-----", path, privateKeyType)
 	}
-	var public []*pem.Block
+	keys, public := distinct(blocks, privateKeyType), distinct(blocks, publicKeyType)
+	for _, private := range keys {
+		if i := slices.IndexFunc(public, func(b *pem.Block) bool { return mayBeHalfOf(b, private) }); i >= 0 {
+			public = slices.Delete(public, i, i+1)
+		}
+	}
+	keys = append(keys, public...)
+	switch len(keys) {
+	case 0:
+		return nil, fmt.Errorf("%s holds a %q, not a %q", path, blocks[0].Type, privateKeyType)
+	case 1:
+		return keys[0], nil
+	}
+	return nil, fmt.Errorf("%s has several keys (%d): put each key into a file of its own", path, len(keys))
+}
+
+// distinct returns the blocks whose type ends with a suffix, without repetitions.
+func distinct(blocks []*pem.Block, suffix string) (found []*pem.Block) {
 	for _, block := range blocks {
-		if strings.HasSuffix(block.Type, privateKeyType) {
-			return block, nil
-		}
-		repeated := slices.ContainsFunc(public, func(b *pem.Block) bool { return bytes.Equal(b.Bytes, block.Bytes) })
-		if strings.HasSuffix(block.Type, publicKeyType) && !repeated {
-			public = append(public, block)
+		repeated := slices.ContainsFunc(found, func(b *pem.Block) bool { return bytes.Equal(b.Bytes, block.Bytes) })
+		if strings.HasSuffix(block.Type, suffix) && !repeated {
+			found = append(found, block)
 		}
 	}
-	if len(public) > 1 {
-		return nil, fmt.Errorf("%s has several keys (%d): copy the one that you mean into a file of its own", path,
-			len(public))
-	}
-	if len(public) == 1 {
-		return public[0], nil
-	}
-	return nil, fmt.Errorf("%s holds a %q, not a %q", path, blocks[0].Type, privateKeyType)
+	return found
+}
+
+// mayBeHalfOf reports whether a public key belongs to a private one. It also returns true if it cannot
+// tell, as for a private key that needs a passphrase.
+func mayBeHalfOf(public, private *pem.Block) bool {
+	half, _ := ParseKey(public, nil)
+	whole, _ := ParseKey(private, nil)
+	known, isPublic := half.(interface{ Equal(crypto.PublicKey) bool })
+	signer, isPrivate := whole.(crypto.Signer)
+	return !isPublic || !isPrivate || known.Equal(signer.Public())
 }
 
 // ParseKey returns the key of a block, of the types of crypto/x509. The passphrase is for protected

@@ -136,7 +136,14 @@ func TestKeyFormats(t *testing.T) {
 			t.Errorf("the public key of %s: %v", name, err)
 		}
 	}
-	for _, content := range []string{other + own, putty + other, published + block("PUBLIC KEY", []byte("other"), nil)} {
+	retired, err := pemfile.EncodeKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, content := range []string{
+		other + own, putty + other, published + block("PUBLIC KEY", []byte("other"), nil),
+		string(retired) + clean, string(retired) + published,
+	} {
 		if _, err := pemfile.ReadPublicKey(write(t, content)); err == nil || !strings.Contains(err.Error(), "several keys") {
 			t.Errorf("%s gives %v, want a refusal", content, err)
 		}

@@ -63,8 +63,8 @@ func newKeyMonitorCommand() *cobra.Command {
 	cli.DeclareKind(cmd, cli.AsksAnyNode)
 	cli.AddRetryFlagWithDefault(cmd, busyPatience)
 	f.StringArrayVar(&flags.expect, "expect", nil,
-		"file with your keys, including retired ones: a mir.json, a map of names to entries, or a PEM file;\n"+
-			"may be repeated")
+		"file with your keys, including retired ones: a mir.json, a map of names to entries, or the PEM file\n"+
+			"of one key; may be repeated")
 	f.StringArrayVar(&flags.fingerprints, "fingerprint", nil, "fingerprint of one of your keys; may be repeated")
 	f.StringVar(&flags.since, "since", "",
 		"ignore keys that were last seen before this time, like 2026-02-16 or 2026-02-16T15:30:00Z")
