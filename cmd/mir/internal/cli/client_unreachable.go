@@ -50,6 +50,11 @@ func (c *Client) Unreachable(err error) error {
 	if c.shown != "" {
 		where = c.shown
 	}
+	if proxy := c.proxyHost(); proxy != "" && !wrongTLS {
+		problem = fmt.Sprintf("cannot be reached through the proxy %s: %v", proxy, err)
+		hint = "The variable " + strings.ToUpper(c.Base.Scheme) + "_PROXY names this proxy. Check that it is running " +
+			"and allows " + c.Base.Hostname() + ", or add that name to NO_PROXY."
+	}
 	return Unreachable(noAnswerError{WithHint(fmt.Sprintf("%s %s %s", what, where, problem), hint), err})
 }
 
@@ -72,6 +77,23 @@ func (c *Client) homeHint() string {
 		return hint + "This command also works at any other node, which you can name with --" + FlagNode + "."
 	}
 	return hint + "If it has closed, `mir issuer migrate` takes the issuer to another home."
+}
+
+// proxyHost returns the host and port of the proxy through which the client reaches its node, without a
+// password. It returns "" if there is no proxy.
+func (c *Client) proxyHost() string {
+	if c.HTTP == nil {
+		return ""
+	}
+	transport, ok := c.HTTP.Transport.(*http.Transport)
+	if !ok || transport.Proxy == nil {
+		return ""
+	}
+	proxy, err := transport.Proxy(&http.Request{URL: c.Base})
+	if err != nil || proxy == nil {
+		return ""
+	}
+	return proxy.Host
 }
 
 // settingsHint names the node in this machine's settings if the command has asked the default address. It returns ""
