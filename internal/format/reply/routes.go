@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"strings"
 
+	"mirnode/internal/format/filename"
 	"mirnode/protocol"
 )
 
@@ -252,12 +253,17 @@ func checkEdit(q *question, answer object) error {
 		return nil
 	}
 	metadata := objectOf(assertion["metadata"])
-	for name, sent := range objectOf(q.body) {
+	edit := objectOf(q.body)
+	if filename.Repeats(edit.text("displayName"), edit.text("originalFilename")) { // the home drops it
+		delete(edit, "displayName")
+	}
+	for name, sent := range edit {
 		got := metadata[name]
-		if name == "note" {
+		isPrivate := name == "note" || name == "originalFilename"
+		if isPrivate {
 			got = answer[name]
 		}
-		isShown := name != "note" || got != nil
+		isShown := !isPrivate || got != nil
 		if isShown && !reflect.DeepEqual(valueOf(got), valueOf(sent)) {
 			return fmt.Errorf("its %s is not the one that was sent", name)
 		}
