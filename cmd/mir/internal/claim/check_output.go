@@ -84,7 +84,7 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 	page.Add("signature", k.aboutSignature())
 	page.Add("log", k.aboutLog())
 	page.Add("key", k.aboutKey())
-	if k.Result == cli.ResultUnreachable { // the other hints are for the signer
+	if k.Result == cli.ResultUnreachable || k.Code == protocol.ClaimExpired { // the other hints are for the signer
 		page.Add("hint", page.Suggested(k.Hint))
 	}
 	for _, flag := range k.Flags {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -20,7 +21,7 @@ func newAttentionCommand() *cobra.Command {
 		Long: "Lists what the portal shows under \"Needs attention\". An item stays until its cause ends, or until\n" +
 			"somebody dismisses it. The API key needs the scope manage.",
 	}, func(cmd *cobra.Command, home *cli.Client, path string, _ []string) error {
-		return cli.Show(home, http.MethodGet, path+"/attention", nil, printAttention(cmd))
+		return cli.Show(home, http.MethodGet, path+"/attention", nil, printAttention(cmd, home, path))
 	})
 }
 
@@ -36,16 +37,22 @@ func newDismissCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			listed := slices.ContainsFunc(now.Items, func(item client.AttentionItem) bool { return item.ID == args[0] })
+			if !listed && !now.More {
+				return cli.Rejected(cli.WithHint(fmt.Sprintf("no item that needs attention has the ID %q", args[0]),
+					"Use the ID in the last column of `mir watch attention`."))
+			}
 			asOf = now.AsOf
 		}
 		body := map[string]string{"id": args[0], "asOf": asOf}
-		return cli.Show(home, http.MethodPost, path+"/attention/dismiss", body, printAttention(cmd))
+		return cli.Show(home, http.MethodPost, path+"/attention/dismiss", body, printAttention(cmd, home, path))
 	})
 	cmd.Flags().StringVar(&asOf, "as-of", "", "keep conflicts that arrived after the JSON answer with this asOf")
 	return cmd
 }
 
-func printAttention(cmd *cobra.Command) func(*client.Attention) error {
+// printAttention returns a printer of the items of the issuer with this path.
+func printAttention(cmd *cobra.Command, home *cli.Client, path string) func(*client.Attention) error {
 	return func(attention *client.Attention) error {
 		if len(attention.Items) == 0 {
 			cli.Note(cmd, "Nothing needs your attention.")
@@ -59,9 +66,14 @@ func printAttention(cmd *cobra.Command) func(*client.Attention) error {
 		if attention.More {
 			cli.Note(cmd, "There are more items. They will appear as you deal with these.")
 		}
+		if slices.ContainsFunc(attention.Items, isPublishedKey) {
+			defer issuer.NoteUnpublishedKey(cmd, home, path, "")
+		}
 		return cli.PrintTable(cmd, "KIND\tSINCE\tDETAILS\tID", rows)
 	}
 }
+
+func isPublishedKey(item client.AttentionItem) bool { return item.Kind == client.AttentionPublishedKey }
 
 func describeItem(cmd *cobra.Command, item *client.AttentionItem) string {
 	suggested := func(command string) string { return "`" + cli.Suggested(cmd, command) + "`" }

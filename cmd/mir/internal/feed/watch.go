@@ -24,7 +24,7 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged,
 		client.FeedEventsLost, client.FeedDomainKeyReported, client.FeedDomainKeyRevoked}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
-		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
+		"only alerts: unknown keys and their first claims, revocations, erasures, disputes, forks and failing webhooks")
 }
 
 // warnAboutFilter warns if --alerts excludes every event of a type that --type asks for. A test event
@@ -199,8 +199,10 @@ func printKeys(cmd *cobra.Command) func(*client.WatchedKeys) error {
 	}
 }
 
-// ifNotOurs names the command that shows what a key has signed, and leads to its report.
+// ifNotOurs gives the harmless cause of an unknown key, and then the command that shows what the key has
+// signed and leads to its report.
 func ifNotOurs(domain, fingerprint string) string {
-	return "If this key is not yours, run: mir key compromised " + cli.ShellQuote(domain) + " --stolen " +
-		cli.ShellQuote(fingerprint)
+	key := cli.ShellQuote(fingerprint)
+	return "If a colleague or one of your services uses this key, run `mir watch acknowledge " + key +
+		"`. Otherwise, run: mir key compromised " + cli.ShellQuote(domain) + " --stolen " + key
 }

@@ -50,6 +50,30 @@ func (v *domainVerification) offerAnchor() {
 	}
 }
 
+// NoteUnpublishedKey shows the record that a domain must publish before it removes an earlier key.
+// Readers verify statements with the keys that are published now. path is the issuer's at the home.
+// If leaving is a fingerprint, that key no longer counts. Nothing is shown if another valid key is
+// published, if the domain publishes none, or if the home does not answer.
+func NoteUnpublishedKey(cmd *cobra.Command, home *cli.Client, path, leaving string) {
+	record, _, err := cli.Get[client.IssuerRecord](home, path)
+	if err != nil || record.Issuer.Verification == nil {
+		return
+	}
+	isPublished := func(k client.IssuerKey) bool { return k.Anchor == client.AnchorDomain }
+	staying := slices.DeleteFunc(slices.Clone(record.Keys), func(k client.IssuerKey) bool {
+		return k.Fingerprint == leaving || !k.RevokedAt.IsZero()
+	})
+	if !slices.ContainsFunc(record.Keys, isPublished) || slices.ContainsFunc(staying, isPublished) {
+		return
+	}
+	slices.Reverse(staying) // the newest key is the one that has replaced the earlier one
+	if key, ok := keyToPublish(staying, ""); ok {
+		cli.Note(cmd, "Publish the new key, %s, before you remove the earlier one from DNS. Otherwise, readers cannot "+
+			"verify your statements.", protocol.Fingerprint(key))
+		noteKeyRecord(cmd, record.Issuer.Verification.Domain, key)
+	}
+}
+
 func noteKeyRecord(cmd *cobra.Command, domain string, key []byte) {
 	name, value := "_mir-key."+domain, protocol.KeyRecord(key)
 	cli.Note(cmd, "  type   TXT")

@@ -70,6 +70,7 @@ func newKeyNewCommand() *cobra.Command {
 			if use && before != id.keyPath() {
 				cli.Note(cmd, "%s signs with it from now on. The previous key, %s, %s", id.File.Path(), before,
 					previousState(cmd, home, id.IssuerID, previous))
+				NoteUnpublishedKey(cmd, home, "/issuers/"+id.IssuerID, previous)
 			}
 			return err
 		},

@@ -142,7 +142,7 @@ func (c *change) claim(claim *protocol.Claim) {
 	for issuer := range c.f.watching(claim.Host()) {
 		data := client.FeedData{Domain: claim.Host(), Fingerprint: claim.KeyFingerprint, ClaimID: claim.ID()}
 		describeClaim(&data, claim, c.watch(issuer).Domain)
-		c.add(issuer, client.FeedClaim, !c.signedBy(issuer, claim), data)
+		c.add(issuer, client.FeedClaim, c.noteClaim(issuer, claim), data)
 	}
 }
 

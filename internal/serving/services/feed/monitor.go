@@ -141,24 +141,27 @@ func (c *change) editKey(issuer, fingerprint string) *client.WatchedKey {
 	return w.key(fingerprint)
 }
 
-// signedBy notes a claim, and reports whether its key is known. The first of a strange key is mailed.
-func (c *change) signedBy(issuer string, claim *protocol.Claim) (known bool) {
+// noteClaim reports whether a claim is an alert. The first one of a strange key is, and it is mailed.
+func (c *change) noteClaim(issuer string, claim *protocol.Claim) (alert bool) {
 	c.published(issuer, claim.Host(), claim.KeyFingerprint, c.f.o.Node)
 	key := c.watch(issuer).key(claim.KeyFingerprint)
-	if key == nil {
+	if key == nil { // there is no room to remember it
+		return true
+	}
+	if key.Signed {
 		return false
 	}
-	if !key.Signed {
-		if c.editKey(issuer, key.Fingerprint).Signed = true; !key.Known {
-			c.mailStrangeKey(issuer, claim.Host(), key.Fingerprint,
-				fmt.Sprintf("The key\n%s\nhas signed a claim in the name of %s:\n%s\n",
-					key.Fingerprint, claim.Host(), claim.ID()))
-		}
+	c.editKey(issuer, key.Fingerprint).Signed = true
+	if !key.Known {
+		c.mailStrangeKey(issuer, claim.Host(), key.Fingerprint,
+			fmt.Sprintf("The key\n%s\nhas signed a claim in the name of %s:\n%s\n",
+				key.Fingerprint, claim.Host(), claim.ID()))
 	}
-	return key.Known
+	return !key.Known
 }
 
 func (c *change) mailStrangeKey(issuer, domain, fingerprint, text string) {
+	text += "\nThe key may belong to a colleague, or to a service of yours such as a shop.\n"
 	command := "mir key compromised " + domain + " --stolen " + fingerprint
 	if portal := c.f.o.PortalURL; portal != "" {
 		text += fmt.Sprintf("\nIf you do not recognise it, open \"This key is not ours\":\n"+
