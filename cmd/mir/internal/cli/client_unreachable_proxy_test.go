@@ -19,7 +19,7 @@ func TestAFailureAtTheProxyIsNamedAsSuch(t *testing.T) {
 	defer refusing.Close()
 	for _, proxy := range []string{refusing.Listener.Addr().String(), proctest.FreeAddress(t).String()} {
 		cmd := &cobra.Command{}
-		AddNodeFlags(cmd)
+		AddNodeFlags(cmd, AsksAnyNode)
 		cmd.SetContext(t.Context())
 		node, err := NewClientOf(cmd, "https://node.test")
 		if err != nil {
