@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirnode/client"
 	"mirnode/internal/base/address"
 )
 
@@ -21,8 +20,8 @@ type contacts struct {
 	unchecked sync.Map   // the hosts that cannot say whose API key they get, once the user is warned
 	noting    sync.Mutex // keeps the notes of parallel requests apart
 
-	asking  sync.Mutex                      // guards ownKeys, and is held while a node is asked
-	ownKeys map[keyAtNode]*client.OwnAPIKey // nil values for nodes that cannot tell
+	asking  sync.Mutex // guards ownKeys, and is held while a node is asked
+	ownKeys map[keyAtNode]ownKeyAnswer
 }
 
 type contactsKey struct{}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,24 +12,36 @@ import (
 
 type keyAtNode struct{ key, node string }
 
+// ownKeyAnswer is a result of OwnKey that asking again would not change.
+type ownKeyAnswer struct {
+	key *client.OwnAPIKey
+	err error
+}
+
 // OwnKey returns whose API key the client has. It asks the node only once in a run. It returns nil for a
 // node before 1.0, which cannot tell.
 func (c *Client) OwnKey() (*client.OwnAPIKey, error) {
 	c.contacts.asking.Lock()
 	defer c.contacts.asking.Unlock()
 	question := keyAtNode{c.APIKey, c.Base.String()}
-	if key, asked := c.contacts.ownKeys[question]; asked {
-		return key, nil
+	if answer, asked := c.contacts.ownKeys[question]; asked {
+		return answer.key, answer.err
 	}
 	key, err := c.askOwnKey()
-	if err != nil {
+	if err != nil && !isUnknownKey(err) {
 		return nil, err
 	}
 	if c.contacts.ownKeys == nil {
-		c.contacts.ownKeys = map[keyAtNode]*client.OwnAPIKey{}
+		c.contacts.ownKeys = map[keyAtNode]ownKeyAnswer{}
 	}
-	c.contacts.ownKeys[question] = key
-	return key, nil
+	c.contacts.ownKeys[question] = ownKeyAnswer{key, err}
+	return key, err
+}
+
+// isUnknownKey reports whether an error is a node's refusal of an API key that is not valid there.
+func isUnknownKey(err error) bool {
+	fault, ok := errors.AsType[*Fault](err)
+	return ok && fault.Refusal != nil && fault.Refusal.Status == http.StatusUnauthorized
 }
 
 func (c *Client) askOwnKey() (*client.OwnAPIKey, error) {

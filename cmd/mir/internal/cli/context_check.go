@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"mirnode/client"
 )
@@ -18,20 +19,22 @@ func (c *Context) keyMustMatch() bool {
 }
 
 // checkAPIKey asks the node whose API key a client has, and refuses a key of the wrong issuer. If the
-// node cannot tell, it warns and returns nil.
+// node cannot tell, it warns and returns nil. It also returns nil for a key that the node does not know,
+// if the issuer is known: the node will refuse the request itself, and can then name the issuer's home.
 func (c *Context) checkAPIKey(node *Client) (*client.OwnAPIKey, error) {
 	if node.APIKey == "" {
 		return nil, nil //nolint:nilnil // there is no key to ask about
 	}
-	if !c.keyMustMatch() {
-		return node.ownKeyOrWarning()
-	}
-	issuer, err := IssuerArgument(c.IssuerID)
-	if err != nil {
-		return nil, err
+	if c.keyMustMatch() {
+		if _, err := IssuerArgument(c.IssuerID); err != nil {
+			return nil, err
+		}
 	}
 	key, err := node.ownKeyOrWarning()
-	if key != nil && key.IssuerID != issuer {
+	switch {
+	case isUnknownKey(err) && c.IssuerID != "":
+		return nil, nil //nolint:nilnil // see above
+	case key != nil && c.keyMustMatch() && !strings.EqualFold(key.IssuerID, c.IssuerID):
 		return nil, c.disagreement(node, key)
 	}
 	return key, err
@@ -85,9 +88,15 @@ func (c *Context) disagreement(node *Client, key *client.OwnAPIKey) error {
 		"Nothing was changed. To act for the issuer that "+issuerSource+" names, "+remedy+"."))
 }
 
-// CheckAPIKey refuses the client's API key if it belongs to another issuer than the command's. It returns
-// what the node says about the key. If the node cannot tell, it warns and returns nil.
-func (c *Client) CheckAPIKey() (*client.OwnAPIKey, error) { return c.context.checkAPIKey(c) }
+// CheckAPIKey returns what the node says about the client's API key. It fails if the key is not valid, or
+// belongs to another issuer than the command's. If the node cannot tell, it warns and returns nil. The
+// client must come from a [Context].
+func (c *Client) CheckAPIKey() (*client.OwnAPIKey, error) {
+	if _, err := c.OwnKey(); err != nil {
+		return nil, err
+	}
+	return c.context.checkAPIKey(c)
+}
 
 // actsForIssuer reports whether the client belongs to a command of the kind ActsForIssuer.
 func (c *Client) actsForIssuer() bool { return c.context != nil && c.context.kind == ActsForIssuer }
@@ -98,7 +107,7 @@ func (c *Client) BeforeWriting() error {
 	if !c.actsForIssuer() {
 		return nil
 	}
-	key, err := c.CheckAPIKey()
+	key, err := c.context.checkAPIKey(c)
 	if err != nil {
 		return err
 	}
