@@ -87,7 +87,7 @@ var tour = []step{
 	{line: "watch keys"},
 	{line: "watch acknowledge $FIRST"},
 	{line: "watch attention"},
-	{line: "watch dismiss unknown"},
+	{line: "watch dismiss unknown", exit: 1},
 	{line: "webhook add https://$DOMAIN/no-hook", exit: 1, once: true},
 	{line: "webhook list"},
 	{line: "webhook enable hook_1", exit: 1},
