@@ -40,6 +40,8 @@ func TestArchives(t *testing.T) {
 		{"dates", testDates}, {"share", testSharedFolder}, {"review", testFirstRunAsks},
 		{"jobs", testParallelJobs}, {"repeat", testRepeatNamesMissingCodes}, {"unmarked", testUnmarkedUTF16},
 		{"edits", testEditedFiles}, {"replaced", testReplacedPicture}, {"undo", testDryUndo},
+		{"wider", testWiderOptions}, {"narrower", testNarrowerOptions}, {"widersite", testWiderOptionsOnASite},
+		{"widerasks", testWiderOptionsAsk},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
@@ -88,8 +90,8 @@ func testArchiveGuide(t *testing.T, n *newsroom) {
 	}
 	n.wantLinks(map[string]string{large: "/harbour/", small: "/harbour/", draft: "", wire: "", fake: "", today: ""})
 	n.wantDetail(large)
-	n.run(0, "mir assert https://$DOMAIN/feed/ --type ISSUED_BY", "(held back: 1)", "--also-revoked")
-	n.run(0, "mir assert https://$DOMAIN/feed/ --type ISSUED_BY --also-revoked --delay 0s", "(signed: 1)")
+	n.run(0, "mir assert https://$DOMAIN/feed/ --type ISSUED_BY --yes", "(held back: 1)", "--also-revoked")
+	n.run(0, "mir assert https://$DOMAIN/feed/ --type ISSUED_BY --also-revoked --yes --delay 0s", "(signed: 1)")
 	n.wantLinks(map[string]string{today: "/today/"})
 }
 
@@ -105,7 +107,7 @@ func testFolder(t *testing.T, n *newsroom) {
 		"(would sign: 1, would add codes: 1, not selected: 2, left out: 2)", "not on your verified domain")
 	n.run(1, "mir assert in --type ISSUED_BY", "(signed: 2, codes added: 1, duplicate: 1, left out: 2, failed: 1)", "in/empty.jpg is empty",
 		"in/link is a symbolic link", "in/cut.jpg: it cannot be compared")
-	n.run(0, "mir assert in --type ISSUED_BY --include cut.jpg --no-content-code", "(signed: 1, ", "cannot recognise copies")
+	n.run(0, "mir assert in --type ISSUED_BY --include cut.jpg --no-content-code --yes", "(signed: 1, ", "cannot recognise copies")
 	output := n.run(0, `mir assert in --type ISSUED_BY --exclude "$PWD/in/a" --exclude draftz --dry-run`,
 		"in/a/ is excluded", "--exclude draftz matches nothing")
 	if strings.Count(output, "matches nothing") != 1 {
@@ -151,7 +153,7 @@ func testOthersFiles(t *testing.T, agency *newsroom) {
 	n.run(0, "mir assert in --type ISSUED_BY", "(signed: 1, held back: 4)", "in/fake.jpg is a file that you have denied",
 		"in/fake-small.jpg looks like a file that you have denied", "in/wire.jpg is a file that agency.test has claimed",
 		"in/wire-small.jpg looks like a file that agency.test has claimed")
-	n.run(0, "mir assert in --type ISSUED_BY --also-claimed-by Agency.test", "(signed: 2, already signed: 1, held back: 2)")
+	n.run(0, "mir assert in --type ISSUED_BY --also-claimed-by Agency.test --yes", "(signed: 2, already signed: 1, held back: 2)")
 	n.run(0, "mir assert in --type NOT_ISSUED_BY --dry-run", "in/ours.jpg is a file that you have claimed")
 
 	agency.write("in/taken.jpg", photo(22, 300, ""))
@@ -200,7 +202,7 @@ func testGhost(t *testing.T, n *newsroom) {
 	const sign = "mir assert https://$DOMAIN/sitemap.xml --type ISSUED_BY --delay 0s"
 	n.run(0, sign+" --no-content-code", "(signed: 3)")
 	n.wantLinks(map[string]string{full: "/storm/", sized: "/storm/", modern: "/storm/"})
-	n.run(0, sign, "(codes added: 3)")
+	n.run(0, sign+" --yes", "(codes added: 3)")
 	n.run(0, sign+" --detail-code", "(codes added: 3)")
 	n.wantDetail(full)
 	n.asked()

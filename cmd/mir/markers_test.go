@@ -112,7 +112,7 @@ func (m *marking) signFolderAndSite() {
 	const folder = "mir assert zzarchive --type ISSUED_BY --exclude 'zzexcluded.*' --include '{zzinclude,*}.jpg' "
 	m.step(0, folder+"--no-content-code --credit zzphotographer --exclude-credit zzagency "+
 		"--context zzfoldercontext --tag zzfoldertag --note zzfoldernote", "", "(signed: 1")
-	m.step(0, folder+"--detail-code", "", "(codes added: 1")
+	m.step(0, folder+"--detail-code --yes", "", "(codes added: 1")
 
 	m.publish("/zzsitemap.xml", sitemapOf("/zzarticle?key=zztoken"), "/zzmedia/zzpicture.jpg", photo(404, 200, "zzsitecredit"),
 		"/zzarticle?key=zztoken", `<!doctype html><main><article><h1>zzheadline</h1><time>1 May 2020</time>zzbody`+

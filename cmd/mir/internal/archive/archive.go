@@ -15,7 +15,9 @@
 //  6. The assertions are sent, and then their codes (home.go). After a crash, the next run learns
 //     from the home what is missing, and fetches the receipts that were not saved (receipts.go).
 //
-// At a terminal, a first run begins with a dry run, and asks whether to go on (review.go).
+// At a terminal, a first run begins with a dry run, and asks whether to go on (review.go). Options
+// that let more through than the source's earlier ones (baseline.go) need a second look too. In a
+// script, such a run publishes only what the earlier options allow (secondlook.go).
 //
 // The home alone says what is signed. The cache saves work and remembers earlier articles, and can
 // be deleted.
@@ -85,7 +87,7 @@ type Options struct {
 	AsIs          bool     // sign empty files and placeholders too
 	AddDates      bool     // replace the claims that lack their article's date
 	FailOnHeld    bool     // end with exit code 1 if a file is held back for the first time
-	Yes           bool     // do not ask before a first run
+	Yes           bool     // do not ask before a first run, and accept options that let more through
 	DryRun        bool
 }
 
@@ -129,15 +131,17 @@ type file struct {
 // run is one run of `mir assert` over folders and websites.
 type run struct {
 	Options
-	cmd      *cobra.Command
-	report   *report
-	cache    *cache
-	journal  *journal
-	home     *home
-	cores    chan struct{}   // has a value for each file that is being read or coded
-	listed   map[string]bool // the hashes about which a dry run would publish something
-	approved map[string]bool // those of them that a person has agreed to, or nil if nobody was asked
-	isTrial  bool            // it is a dry run that decides what the real run may publish
+	cmd     *cobra.Command
+	report  *report
+	cache   *cache
+	journal *journal
+	home    *home
+	cores   chan struct{} // has a value for each file that is being read or coded
+
+	listed   approval   // what a dry run would publish
+	isTrial  bool       // it is a dry run that decides what the real run may publish
+	approved approval   // what a person or the earlier options allow, or nil if there is no such limit
+	widened  []widening // the sources whose new options nobody has confirmed
 
 	recordingsMentioned sync.Once
 	genuineSuggested    sync.Once
@@ -146,7 +150,7 @@ type run struct {
 func newRun(cmd *cobra.Command, o Options, c *cache) *run {
 	return &run{
 		Options: o, cmd: cmd, cache: c, home: newHome(cmd, o.Home), journal: &journal{folder: o.Folder, issuer: o.Issuer},
-		listed: map[string]bool{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		listed: approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}
 }
 
@@ -166,12 +170,8 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	defer func() { err = cli.JoinCleanup(err, c.close()) }()
 	r := newRun(cmd, o, c)
 	first := r.firstSources(args)
-	if len(first) > 0 && !o.DryRun && !o.Yes && cli.Attended(cmd) && !cli.WantsJSON(cmd) {
-		stream := cmd.ErrOrStderr()
-		if err := r.ask(args); err != nil {
-			return err
-		}
-		cmd.SetErr(stream)
+	if err := r.agree(args, len(first) > 0); err != nil {
+		return err
 	}
 	r.report = newReport(cmd, o.DryRun)
 	r.report.failOnHeld = o.FailOnHeld
@@ -185,7 +185,7 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 			"denied or that others have claimed.")
 	}
 	err = r.signAll(sources)
-	if err == nil && (o.DryRun || len(first) > 0) { // a nightly run often has nothing to exclude
+	if err == nil && (o.DryRun || len(first)+len(r.widened) > 0) { // a nightly run often has nothing to exclude
 		r.warnOfUnmatched()
 	}
 	if !o.DryRun && r.report.count(signed)+r.report.count(signedBefore) > 0 {
@@ -194,7 +194,16 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err = cmp.Or(err, r.journal.close(err == nil)); err == nil && !o.DryRun {
 		err = cmp.Or(r.recoverReceipts(), c.put(r.report.newlyHeld))
 	}
-	return r.report.finish(r.journal, err)
+	if o.DryRun && len(r.widened) > 0 {
+		r.report.note("warning: these options may let more through than the earlier ones, so the real run will need "+
+			"a second look. %s", r.describeWidening())
+		r.widened = nil
+	}
+	ended := r.report.finish(r.journal, err)
+	if err == nil {
+		return cmp.Or(r.unconfirmed(), ended)
+	}
+	return ended
 }
 
 // sourcesOf checks all arguments before the first file is signed, so that a wrong name fails early.

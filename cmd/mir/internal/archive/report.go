@@ -78,6 +78,15 @@ func failure(name string, err error) outcome {
 	return outcome{File: name, Outcome: failed, Reason: cli.FaultOf(err).Message}
 }
 
+// verbosity says how much a report prints, besides its progress bar.
+type verbosity int
+
+const (
+	everything verbosity = iota
+	onlyWarnings
+	silent
+)
+
 // report prints the outcomes, the progress bar and the summary. It is safe for concurrent use.
 type report struct {
 	done, total atomic.Int64 // files of folders, and pages of websites
@@ -85,7 +94,7 @@ type report struct {
 	cmd        *cobra.Command
 	dryRun     bool
 	undoes     string // the name of the run that is being undone, or ""
-	quiet      bool   // only count the outcomes
+	shows      verbosity
 	failOnHeld bool
 	terminal   bool
 	stop       func() // ends the progress bar
@@ -166,7 +175,7 @@ func (r *report) progress(seconds float64) string {
 
 // note writes a message for people, which --json leaves out.
 func (r *report) note(format string, args ...any) {
-	if !cli.WantsJSON(r.cmd) {
+	if !cli.WantsJSON(r.cmd) && r.shows != silent {
 		cli.Note(r.cmd, format, args...)
 	}
 }
@@ -193,7 +202,9 @@ func (r *report) add(o outcome) {
 	}
 	r.tally(&o)
 	notable := slices.Contains([]kind{leftOut, heldBack, failed}, o.Outcome) || o.Warning != ""
-	if r.quiet && o.Warning == "" || o.Outcome == signedBefore || !notable && !r.dryRun && !cli.WantsJSON(r.cmd) {
+	isHushed := r.shows == silent || (r.shows == onlyWarnings && o.Warning == "")
+	listsAll := r.dryRun || cli.WantsJSON(r.cmd)
+	if isHushed || o.Outcome == signedBefore || (!notable && !listsAll) {
 		return
 	}
 	r.meter.Clear()

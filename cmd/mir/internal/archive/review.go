@@ -99,38 +99,59 @@ func (r *run) firstSources(args []string) map[string]entry {
 	return first
 }
 
-// ask does a dry run, shows its summary, and asks whether to go on. The cache keeps the codes that
-// the dry run computes. The error ends the command.
-func (r *run) ask(args []string) error {
-	options := r.Options
+// try does a dry run whose result decides what the real run may publish. The cache keeps the codes
+// that it computes.
+func (r *run) try(options Options, args []string, shows verbosity) (*run, error) {
 	options.DryRun = true
 	trial := newRun(r.cmd, options, r.cache)
 	trial.isTrial = true
+	defer r.cmd.SetErr(r.cmd.ErrOrStderr())
 	trial.report = newReport(r.cmd, true)
-	trial.report.quiet = true
+	trial.report.shows = shows
 	defer trial.report.stop()
-	trial.report.note("This is the first run here, so you will see a summary before anything is signed.")
 	sources, err := trial.sourcesOf(args)
 	if err == nil {
 		err = trial.signAll(sources)
 	}
-	r.approved = trial.listed
-	if err != nil || len(r.approved) == 0 {
+	return trial, err
+}
+
+// ask does a dry run, shows its summary, and asks whether to go on. The error ends the command.
+func (r *run) ask(args []string) error {
+	isWidened := len(r.widened) > 0
+	if isWidened {
+		cli.Note(r.cmd, "The options have changed, so you will see a summary before anything is signed.")
+	} else {
+		cli.Note(r.cmd, "This is the first run here, so you will see a summary before anything is signed.")
+	}
+	trial, err := r.try(r.Options, args, onlyWarnings)
+	if err != nil {
 		return err
 	}
-	trial.report.stop()
+	if len(trial.listed) == 0 && !isWidened {
+		r.approved = trial.listed
+		return nil
+	}
 	fmt.Fprintf(r.cmd.ErrOrStderr(), "%sSummary (%s).\n", trial.report.review, trial.report.summary(true))
 	trial.warnOfUnmatched()
+	hint := "Choose your own work with --credit, --include and --exclude. --dry-run lists every file."
+	if isWidened {
+		r.showWidening(trial.listed)
+		hint = "Look for a mistyped or forgotten option. --dry-run lists every file."
+	}
+	r.approved = trial.listed
 	agreed, err := cli.Confirm(r.cmd, trial.question())
 	if err != nil || agreed {
 		return err
 	}
-	return cli.Rejected(cli.WithHint("nothing was signed",
-		"Choose your own work with --credit, --include and --exclude. --dry-run lists every file."))
+	return cli.Rejected(cli.WithHint("nothing was signed", hint))
 }
 
 // question asks whether to publish what a dry run has listed, which includes additions to earlier statements.
 func (r *run) question() string {
+	if len(r.listed) == 0 {
+		return "There is nothing to sign now. Use the new options from now on?"
+	}
 	fresh := r.report.count(signed)
 	earlier := amount.Count(len(r.listed)-fresh, "file") + " that you have signed before"
 	additions := "codes"

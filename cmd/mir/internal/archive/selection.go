@@ -68,22 +68,31 @@ func (s *Selection) inFolder(name string) (_ *Selection, err error) {
 
 // fromTop adds a second form of each pattern that is a path into a folder.
 func fromTop(patterns []pattern, folder string) ([]pattern, error) {
-	top, err := filepath.Abs(folder)
-	if err != nil {
-		return nil, err
-	}
 	all := slices.Clone(patterns)
 	for _, p := range patterns {
-		path, err := filepath.Abs(p.given)
-		if rest, found := strings.CutPrefix(path, top+string(filepath.Separator)); found {
-			p.expression, err = compilePattern("/" + rest)
-			all = append(all, p)
+		inner, found := pathInside(folder, p.given)
+		if !found {
+			continue
 		}
-		if err != nil {
+		var err error
+		if p.expression, err = compilePattern(inner); err != nil {
 			return nil, err
 		}
+		all = append(all, p)
 	}
 	return all, nil
+}
+
+// pathInside reads a pattern as a path from the working directory. If that leads into the folder, it
+// returns the pattern for the same path from the folder's top.
+func pathInside(folder, given string) (inner string, found bool) {
+	top, err := filepath.Abs(folder)
+	if err != nil {
+		return "", false
+	}
+	path, err := filepath.Abs(given)
+	rest, found := strings.CutPrefix(path, top+string(filepath.Separator))
+	return "/" + filepath.ToSlash(rest), found && err == nil
 }
 
 // wildcards turns the wildcards of a pattern, as regexp.QuoteMeta has escaped them, into expressions.
@@ -104,15 +113,22 @@ func compilePatterns(patterns []string) (compiled []pattern, _ error) {
 	return compiled, nil
 }
 
-func compilePattern(given string) (*regexp.Regexp, error) {
-	text := given
+// cleanPattern returns a pattern without the differences of spelling that do not matter, and reports
+// whether it matches only from the top.
+func cleanPattern(given string) (text string, isFromTop bool) {
+	text = given
 	if address, err := url.Parse(given); err == nil && IsAddress(given) {
 		text = address.Path
 	}
 	text = strings.TrimSuffix(norm.NFC.String(strings.ReplaceAll(text, `\`, "/")), "/")
+	return strings.TrimPrefix(strings.TrimPrefix(text, "./"), "/"), strings.Contains(text, "/")
+}
+
+func compilePattern(given string) (*regexp.Regexp, error) {
+	text, isFromTop := cleanPattern(given)
 	start := `(?:^|/)`
-	if strings.Contains(text, "/") {
-		start, text = `^`, strings.TrimPrefix(strings.TrimPrefix(text, "./"), "/")
+	if isFromTop {
+		start = `^`
 	}
 	expression := alternatives.ReplaceAllStringFunc(wildcards.Replace(regexp.QuoteMeta(text)), func(set string) string {
 		return "(?:" + strings.ReplaceAll(set[2:len(set)-2], ",", "|") + ")"

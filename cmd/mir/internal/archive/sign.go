@@ -35,15 +35,22 @@ func (r *run) sign(files []*file) error {
 				r.report.note("%s", warning)
 			}
 		}
-		switch hash, change := f.cached.Facts.Hash, r.changeOf(f); {
+		hash := f.cached.Facts.Hash
+		_, isListed := r.listed[hash]
+		isApproved := r.approved == nil || r.approved.covers(hash, r.listingOf(f))
+		switch change := r.changeOf(f); {
 		case change == signedBefore:
 			r.settle(f, signedBefore, "")
-		case r.approved != nil && !r.approved[hash]:
+		case !isApproved && len(r.widened) > 0:
+			r.settle(f, leftOut, "needs a second look, because the earlier options did not let it through")
+		case !isApproved:
 			r.settle(f, leftOut, "was not in the summary that you agreed to")
-		case r.DryRun && change == signed && r.listed[hash]:
+		case r.DryRun && change == signed && isListed:
 			r.settle(f, repeated, "is the same as another file")
 		case r.DryRun:
-			r.listed[hash] = true
+			if !isListed {
+				r.listed[hash] = r.listingOf(f)
+			}
 			r.settle(f, change, "")
 		case change == dated:
 			assertions = append(assertions, r.dateWrite(f))

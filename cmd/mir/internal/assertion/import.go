@@ -53,7 +53,9 @@ func (i *importFlags) addTo(cmd *cobra.Command) {
 	f.BoolVar(&i.Consent.Recordings, "recordings", false,
 		"make --detail-code also apply to the videos and the sound in a folder or on a website")
 	f.BoolVar(&i.FailOnHeld, "fail-on-held", false, "end with exit code 1 if a file is held back for the first time")
-	cmd.Flags().BoolVar(&i.Yes, "yes", false, "do not ask before the first run over a folder or a website")
+	cmd.Flags().BoolVar(&i.Yes, "yes", false, 
+		"do not ask before the first run over a folder or a website, and accept options that let more through than "+
+			"the earlier ones")
 	i.set = f
 	cmd.Flags().AddFlagSet(f)
 	cli.AddDiscoveryFlags(cmd)
