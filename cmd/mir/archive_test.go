@@ -41,7 +41,8 @@ func TestArchives(t *testing.T) {
 		{"jobs", testParallelJobs}, {"repeat", testRepeatNamesMissingCodes}, {"unmarked", testUnmarkedUTF16},
 		{"edits", testEditedFiles}, {"replaced", testReplacedPicture}, {"undo", testDryUndo},
 		{"wider", testWiderOptions}, {"narrower", testNarrowerOptions}, {"widersite", testWiderOptionsOnASite},
-		{"widerasks", testWiderOptionsAsk},
+		{"widerasks", testWiderOptionsAsk}, {"named", testNamedFilesAreChecked}, {"alike", testNamedFilesLookAsAlone},
+		{"many", testManyNamedFiles},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
@@ -161,9 +162,6 @@ func testOthersFiles(t *testing.T, agency *newsroom) {
 
 	const named = "mir assert in/fake.jpg in/fake-small.jpg --type ISSUED_BY"
 	n.run(0, named+" --skip-signed", "(held back: 2)")
-	if output := n.run(0, named, "headline shows only one of your two statements"); strings.Count(output, "--skip-signed") != 1 {
-		t.Errorf("signing named files does not mention --skip-signed once:\n%s", output)
-	}
 }
 
 // testCredits has an agency's picture that a feed credits only in one size, and a correction behind a redirect.

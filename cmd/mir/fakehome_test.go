@@ -96,6 +96,7 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 		"GET /issuers/{id}":       h.issuer,
 		"POST /issuers/{id}/keys": h.register,
 		"POST /assertions":        h.assert,
+		"POST /assertions/batch":  h.assertAll,
 		"POST /claims/batch":      acceptClaim,
 		"GET /assertions/{id}":    h.get,
 		"GET /assertions":         h.lookup,
@@ -304,6 +305,28 @@ func (h *fakeHome) assert(_ *http.Request, body []byte) (int, string) {
 		return 400, `{"error":"no JSON","hint":""}`
 	}
 	return h.take(request)
+}
+
+// assertAll answers POST /assertions/batch, if it has only assertions.
+func (h *fakeHome) assertAll(_ *http.Request, body []byte) (int, string) {
+	var request struct {
+		Writes []struct {
+			Assertion postedAssertion `json:"assertion"`
+		} `json:"writes"`
+	}
+	if err := json.Unmarshal(body, &request); err != nil {
+		return 400, `{"error":"no JSON","hint":""}`
+	}
+	var results []string
+	for i, write := range request.Writes {
+		status, answer := h.take(write.Assertion)
+		if status == http.StatusCreated {
+			s := h.said[len(h.said)-1]
+			answer = fmt.Sprintf(`{"proven":{"assertion":%s,"proof":{"record":%q,"receipt":"x","issuer":"y","issuerReceipt":"z"}}}`, s.object(), s.Raw())
+		}
+		results = append(results, fmt.Sprintf(`{"index":%d,"status":%d,%s`, i, status, answer[1:]))
+	}
+	return 200, `{"results":[` + strings.Join(results, ",") + `]}`
 }
 
 // find returns the assertion in the path, or nil.

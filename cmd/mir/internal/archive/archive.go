@@ -19,6 +19,8 @@
 // that let more through than the source's earlier ones (baseline.go) need a second look too. In a
 // script, such a run publishes only what the earlier options allow (secondlook.go).
 //
+// Several files that the user has named take the same steps, without the cache (named.go).
+//
 // The home alone says what is signed. The cache saves work and remembers earlier articles, and can
 // be deleted.
 package archive
@@ -123,19 +125,22 @@ type file struct {
 	download func(context.Context) error // nil for a local file
 
 	status  client.FileStatus
-	uncoded error // why a picture or a video has no codes
-	created bool  // this run has signed it
-	settled bool  // its outcome has been reported
+	sameAs  *file      // the earlier file of its batch that has the same bytes, or nil
+	named   *namedFile // nil in a run over folders and websites
+	uncoded error      // why a picture or a video has no codes
+	created bool       // this run has signed it
+	settled bool       // its outcome has been reported
 }
 
-// run is one run of `mir assert` over folders and websites.
+// run is one run of `mir assert` over folders and websites, or over named files.
 type run struct {
 	Options
 	cmd     *cobra.Command
 	report  *report
-	cache   *cache
+	cache   *cache // nil for named files
 	journal *journal
 	home    *home
+	named   *namedRun     // nil in a run over folders and websites
 	cores   chan struct{} // has a value for each file that is being read or coded
 
 	listed   approval   // what a dry run would publish
@@ -180,10 +185,7 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	if !o.Consent.Copies && o.Type == protocol.IssuedBy {
-		r.report.note("warning: without content codes, this run cannot recognise copies of the files that you have " +
-			"denied or that others have claimed.")
-	}
+	r.warnOfMissingCodes()
 	err = r.signAll(sources)
 	if err == nil && (o.DryRun || len(first)+len(r.widened) > 0) { // a nightly run often has nothing to exclude
 		r.warnOfUnmatched()
@@ -204,6 +206,14 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 		return cmp.Or(r.unconfirmed(), ended)
 	}
 	return ended
+}
+
+// warnOfMissingCodes says that --no-content-code weakens the checks of claims.
+func (r *run) warnOfMissingCodes() {
+	if !r.Consent.Copies && r.Type == protocol.IssuedBy && !cli.WantsJSON(r.cmd) {
+		cli.Note(r.cmd, "warning: without content codes, this run cannot recognise copies of the files that you have "+
+			"denied or that others have claimed.")
+	}
 }
 
 // sourcesOf checks all arguments before the first file is signed, so that a wrong name fails early.
@@ -249,6 +259,10 @@ func (r *run) signAll(sources []source) error {
 			return batch.err
 		}
 		err := r.sign(batch.files)
+		if r.named != nil {
+			r.tellNamed(batch.files, err)
+			return err
+		}
 		return cmp.Or(err, r.cache.save(batch.files))
 	}, func() error { return nil })
 }

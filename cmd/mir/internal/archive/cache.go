@@ -61,7 +61,7 @@ func heldKey(hash string) string { return "held " + hash }
 func openCache(folder string) (*cache, error) {
 	c := &cache{path: filepath.Join(folder, "imports.db"), downloads: filepath.Join(folder, "downloads")}
 	if err := keyfile.MakeFolder(folder); err != nil {
-		return nil, cli.Misuse(err)
+		return nil, c.explain(err)
 	}
 	db, err := kv.OpenBolt(c.path, time.Second)
 	if _, damaged := errors.AsType[*kv.CorruptError](err); damaged && os.Remove(c.path) == nil {

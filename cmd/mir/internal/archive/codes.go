@@ -51,7 +51,8 @@ func (r *run) code(ctx context.Context, f *file) error {
 		return err
 	}
 	facts := f.cached.Facts
-	scanned := scan.NewFile(f.path, facts.Type)
+	scanned, free := f.content()
+	defer free()
 	if !needed[0].IsDetailed() || media.IsVideo(facts.Type) { // the search for a video's twins needs them too
 		if err := r.prepareSearch(ctx, f, scanned); err != nil {
 			return err
@@ -66,6 +67,9 @@ func (r *run) code(ctx context.Context, f *file) error {
 		err := facts.Made.Make(ctx, scanned, family)
 		if ctx.Err() != nil {
 			return ctx.Err()
+		}
+		if err != nil && f.named != nil {
+			f.named.Unmade[family] = err
 		}
 		if err != nil && !IsRepeated(err, failures) {
 			failures = append(failures, err)
@@ -159,14 +163,18 @@ func (r *run) sendCodes(files []*file) error {
 				return request, err
 			}
 			w.done = func(_ *client.WriteResult, err error) {
-				if err != nil {
-					refused[f] = err
+				if err == nil {
+					return
+				}
+				refused[f] = err
+				if f.named != nil {
+					f.named.Unsent[record.Family()] = err
 				}
 			}
 			writes = append(writes, w)
 		}
 	}
-	if err := r.home.send(writes, nil); err != nil {
+	if err := r.home.send(writes, nil); err != nil || r.named != nil {
 		return err
 	}
 	for _, f := range files {

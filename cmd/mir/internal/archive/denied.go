@@ -142,10 +142,15 @@ func WarnOfClaims(cmd *cobra.Command, node *cli.Client, name, hash string, file 
 		cli.Note(cmd, "warning: %s is not compared with your claims: %s.", name, cli.FaultOf(err).Message)
 		return false
 	}
-	for _, warning := range claimWarnings(cmd, name, statuses[0].Claimed) {
+	return NoteClaims(cmd, name, statuses[0].Claimed)
+}
+
+// NoteClaims warns of each claim to a file that resembles a denied one, and reports whether there are any.
+func NoteClaims(cmd *cobra.Command, name string, claims []client.RelatedAssertion) bool {
+	for _, warning := range claimWarnings(cmd, name, claims) {
 		cli.Note(cmd, "%s", warning)
 	}
-	return len(statuses[0].Claimed) > 0
+	return len(claims) > 0
 }
 
 func claimWarnings(cmd *cobra.Command, name string, claims []client.RelatedAssertion) (warnings []string) {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/protocol"
 )
 
@@ -32,9 +33,10 @@ const (
 //	receipts/NAME.jsonl.gz   a line for each assertion that was accepted: its proof
 //	runs/NAME.unfinished-ID  an empty file, which exists for as long as receipts may be missing
 type journal struct {
-	folder string
-	issuer string
-	name   string // "" until the first assertion
+	folder   string
+	issuer   string
+	name     string // "" until the first assertion
+	onlyList bool   // the caller saves the receipts
 
 	list, receipts *os.File
 	unsaved        bytes.Buffer // receipts
@@ -58,6 +60,9 @@ func (j *journal) begin() (err error) {
 		}
 		return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	}
+	if err := keyfile.MakeFolder(j.folder); err != nil {
+		return err
+	}
 	for at := time.Now().UTC(); j.list == nil; at = at.Add(time.Second) {
 		name := at.Format("2006-01-02-150405")
 		if j.list, err = create(filepath.Join(j.folder, runsFolder, name+listSuffix)); err == nil {
@@ -65,6 +70,9 @@ func (j *journal) begin() (err error) {
 		} else if !errors.Is(err, os.ErrExist) {
 			return err
 		}
+	}
+	if j.onlyList {
+		return nil
 	}
 	if err := os.WriteFile(j.unfinishedPath(), nil, 0o600); err != nil {
 		return err
@@ -104,7 +112,7 @@ func parseListed(line string) (_ outcome, whole bool) {
 }
 
 func (j *journal) addReceipt(proof json.RawMessage) {
-	if json.Compact(&j.unsaved, proof) == nil {
+	if !j.onlyList && json.Compact(&j.unsaved, proof) == nil {
 		j.unsaved.WriteByte('\n')
 	}
 }
@@ -133,7 +141,7 @@ func (j *journal) close(finished bool) (err error) {
 			err = errors.Join(err, file.Sync(), file.Close())
 		}
 	}
-	if finished && err == nil && j.name != "" {
+	if finished && err == nil && j.receipts != nil {
 		err = os.Remove(j.unfinishedPath())
 	}
 	return cli.JoinCleanup(nil, err)

@@ -34,6 +34,7 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 			continue
 		}
 		if same := first[f.cached.Facts.Hash]; same != nil {
+			f.sameAs = same
 			r.settle(f, repeated, "is the same as "+same.name)
 			continue
 		}
@@ -121,6 +122,10 @@ func (r *run) choose(f *file) {
 
 // settle reports what has become of a file.
 func (r *run) settle(f *file, what kind, reason string) {
+	if f.named != nil {
+		f.settleNamed(what, reason)
+		return
+	}
 	article := f.picture.article
 	o := outcome{
 		File: f.name, Outcome: what, Reason: reason, Article: article.URL, Published: article.Published,
@@ -149,6 +154,10 @@ func (r *run) settle(f *file, what kind, reason string) {
 
 // fail reports a file that the next run should try again.
 func (r *run) fail(f *file, err error) {
+	if f.named != nil {
+		f.failNamed(err)
+		return
+	}
 	if errors.Is(err, errChanged) {
 		f.cached, f.dirty = entry{}, true
 	}

@@ -137,11 +137,16 @@ func (r *run) check(files []*file, withCodes bool) error {
 	for _, f := range unsettled(files) {
 		if reason := r.objection(&f.status); reason != "" {
 			r.settle(f, heldBack, reason)
-		} else if f.status.Assertion != "" && len(r.openFamilies(f)) == 0 && (!r.AddDates || !r.lacksDate(f)) {
+		} else if f.status.Assertion != "" && !r.mayAddTo(f) {
 			r.settle(f, signedBefore, "")
 		}
 	}
 	return nil
+}
+
+// mayAddTo reports whether the run may have codes or a date for a file that is signed already.
+func (r *run) mayAddTo(f *file) bool {
+	return r.named == nil && (len(r.openFamilies(f)) > 0 || (r.AddDates && r.lacksDate(f)))
 }
 
 // objection says why a file is held back, or returns "".
@@ -153,6 +158,8 @@ func (r *run) objection(s *client.FileStatus) string {
 		return "is a file that"
 	}
 	switch {
+	case r.named != nil && r.Type != protocol.IssuedBy: // a denial must not wait for a second command
+		return ""
 	case s.Opposite != nil && r.Type == protocol.IssuedBy:
 		return fmt.Sprintf("%s you have denied (%s)", subject(s.Opposite), s.Opposite.ID)
 	case s.Opposite != nil:
@@ -187,7 +194,9 @@ func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
 			return
 		}
 		codedVideo := media.IsVideo(f.cached.Facts.Type) && f.cached.Facts.Asked != nil
-		if r.Type == protocol.NotIssuedBy && codedVideo && len(f.status.Claimed) == 0 {
+		if r.named != nil {
+			r.acceptNamed(w, result)
+		} else if r.Type == protocol.NotIssuedBy && codedVideo && len(f.status.Claimed) == 0 {
 			r.genuineSuggested.Do(func() { SuggestGenuine(r.cmd, f.name) })
 		}
 		f.status = client.FileStatus{Assertion: w.id, Published: []string{}}
@@ -200,8 +209,18 @@ func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
 
 // noteAssertions adds assertions to the run's list before they are sent.
 func (r *run) noteAssertions(writes []*write) error {
+	if r.named != nil && r.named.isUnlisted {
+		return nil
+	}
 	begins := r.journal.name == ""
-	if err := r.journal.add(writes); err != nil {
+	err := r.journal.add(writes)
+	if err != nil && r.named != nil { // the output has each ID, and a container's folder is often read-only
+		cli.Note(r.cmd, "warning: the run's list cannot be written, so its statements can only be revoked one by "+
+			"one: %v", err)
+		r.named.isUnlisted = true
+		return nil
+	}
+	if err != nil {
 		return cli.Misuse(fmt.Errorf("the run's list cannot be written, so nothing more is signed: %w", err))
 	}
 	if begins {

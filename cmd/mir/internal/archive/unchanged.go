@@ -47,7 +47,7 @@ func (r *run) confirm(ctx context.Context, f *file) error {
 
 // checkUnchanged returns errChanged if a local file has been written to since it was read.
 func (r *run) checkUnchanged(f *file) error {
-	if f.cached.Stamp == (Stamp{}) { // it is a download
+	if f.cached.Stamp == (Stamp{}) { // it is a download, a pipe or only a hash
 		return nil
 	}
 	now, err := StampOf(f.path)
@@ -74,7 +74,7 @@ func (r *run) compareHash(f *file) error {
 
 // fetchAgain downloads a file whose content is needed, although an earlier step or run has read it.
 func (r *run) fetchAgain(ctx context.Context, f *file) error {
-	if f.path != "" {
+	if f.path != "" || f.download == nil {
 		return nil
 	}
 	known := f.cached.Facts

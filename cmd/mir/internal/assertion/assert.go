@@ -13,7 +13,6 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
-	"mirnode/internal/base/amount"
 	"mirnode/internal/format/sourcelink"
 	"mirnode/internal/reading/words"
 	"mirnode/protocol"
@@ -41,6 +40,8 @@ func NewAssertCommand() *cobra.Command {
 			"The context, the scope, and the file's type and size are signed. The file's name, the display name\n" +
 			"and the tags are public metadata, which you can edit later (mir assertion edit). A note is only for\n" +
 			"your team.\n\n" +
+			"Several files are sent in batches, as a run that `mir assertion revoke --run` undoes. With ISSUED_BY,\n" +
+			"they get the checks of a folder, and the exit code is 1 if one is held back.\n\n" +
 			"For a folder, or the URL of your website's sitemap or feed, it signs every file that is not signed\n" +
 			"yet, and ends with a summary. It holds back files that you have denied or that another domain has\n" +
 			"claimed, and those that look like them. You can repeat such a run at any time. --dry-run lists what\n" +
@@ -249,39 +250,30 @@ func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {
 	if err != nil {
 		return err
 	}
+	if len(files) > 1 && !a.dryRun {
+		return signer.assertSeveral(kind, files)
+	}
 	artifacts, err := signer.artifacts(files)
 	if err != nil {
 		return err
 	}
-	if kind == protocol.IssuedBy && len(artifacts) > 1 && !cli.WantsJSON(cmd) {
-		cli.Note(cmd, "Named files are signed even if you have denied them or another domain has claimed them. "+
-			"Add --skip-signed to hold back such files and their copies, as in a folder.")
+	if len(artifacts) == 1 {
+		defer signer.noteReceipts()
+		return signer.assert(kind, artifacts[0])
 	}
-	defer signer.noteReceipts()
-	var worst error
-	for i, artifact := range artifacts {
-		err := signer.assert(kind, artifact)
-		if err == nil {
-			continue
+	return signer.previewSeveral(kind, artifacts)
+}
+
+// previewSeveral is the dry run for several named files. Like that for one file, it asks no node.
+func (signer *assertionSigner) previewSeveral(kind protocol.AssertionType, artifacts []*artifact) (worst error) {
+	for _, a := range artifacts {
+		if err := signer.assert(kind, a); err != nil {
+			printFileError(signer.cmd, a.path, err)
+			worst = &cli.Exit{Code: exitOf(err).Code}
 		}
-		if len(artifacts) == 1 {
-			return err
-		}
-		var end *cli.Exit
-		if !errors.As(err, &end) {
-			end = cli.Misuse(err)
-		}
-		printFileError(cmd, artifact.path, err)
-		if end.Code == cli.ExitUnreachable {
-			if left := len(artifacts) - i - 1; left > 0 {
-				cli.Note(cmd,
-					"Stopped before making an assertion about %s. It is safe to run the command again with all the "+
-						"files.",
-					amount.Count(left, "further file"))
-			}
-			return cli.Unreachable(nil)
-		}
-		worst = &cli.Exit{Code: end.Code}
+	}
+	if kind == protocol.IssuedBy && !cli.WantsJSON(signer.cmd) {
+		cli.Note(signer.cmd, "This dry run has asked no node. Add --skip-signed to see which files would be held back.")
 	}
 	return worst
 }

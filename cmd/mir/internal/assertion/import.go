@@ -32,8 +32,8 @@ type importFlags struct {
 func (i *importFlags) addTo(cmd *cobra.Command) {
 	f := pflag.NewFlagSet("import", pflag.ContinueOnError)
 	f.Bool("skip-signed", false,
-		"treat named files like those in a folder: hold back those that may not be yours, skip those that are signed "+
-			"already, and add missing codes")
+		"treat named files like those in a folder: skip those that are signed already, add missing codes, and "+
+			"print only a summary")
 	f.StringArrayVar(&i.Include, "include", nil,
 		"sign only files that match this pattern, such as '*.jpg' or '2024/**'; may be repeated")
 	f.StringArrayVar(&i.Exclude, "exclude", nil,
@@ -53,7 +53,7 @@ func (i *importFlags) addTo(cmd *cobra.Command) {
 	f.BoolVar(&i.Consent.Recordings, "recordings", false,
 		"make --detail-code also apply to the videos and the sound in a folder or on a website")
 	f.BoolVar(&i.FailOnHeld, "fail-on-held", false, "end with exit code 1 if a file is held back for the first time")
-	cmd.Flags().BoolVar(&i.Yes, "yes", false, 
+	cmd.Flags().BoolVar(&i.Yes, "yes", false,
 		"do not ask before the first run over a folder or a website, and accept options that let more through than "+
 			"the earlier ones")
 	i.set = f
@@ -206,10 +206,18 @@ func (s *importSigner) Redate(old string, article archive.Article) (body any, id
 // warnOfClaims names the issuer's claims to files that resemble one which it has denied. For a video,
 // it also suggests what readers need to tell the fake from the genuine one.
 func (signer *assertionSigner) warnOfClaims(a *artifact) {
-	if a.remote || !consentOf(signer.cmd).Copies || a.scanned.CheckRegular() != nil {
-		return
+	if signer.canCompare(a) {
+		signer.adviseOnVideo(a, archive.WarnOfClaims(signer.cmd, signer.home, a.path, a.hash, a.scanned))
 	}
-	claimed := archive.WarnOfClaims(signer.cmd, signer.home, a.path, a.hash, a.scanned)
+}
+
+// canCompare reports whether the home may be asked for files that resemble this one.
+func (signer *assertionSigner) canCompare(a *artifact) bool {
+	return !a.remote && consentOf(signer.cmd).Copies && a.scanned.CheckRegular() == nil
+}
+
+// adviseOnVideo follows the denial of a file. claimed means that the issuer has claimed a similar one.
+func (signer *assertionSigner) adviseOnVideo(a *artifact, claimed bool) {
 	if !media.IsVideo(a.mime) || cli.WantsJSON(signer.cmd) {
 		return
 	}

@@ -14,7 +14,6 @@ import (
 	"mirnode/internal/base/strictjson"
 	"mirnode/internal/signing"
 	"mirnode/protocol"
-	"mirnode/translog"
 )
 
 // This file finds an assertion that the home has accepted, although its answer never arrived, or although
@@ -44,14 +43,7 @@ func (signer *assertionSigner) sendAssertion(path string, request any, id string
 		return written, raw, nil
 	}
 	signer.home.Wrote()
-	written = &client.Written{
-		Assertion: proven.Assertion, Receipt: proven.Proof.Receipt,
-		Lookup: fmt.Sprintf("%s?hash=%x", once.Base.JoinPath("assertions"), record.Payload.Artifact),
-	}
-	if receipt, err := translog.ParseReceipt([]byte(written.Receipt)); err == nil {
-		written.Index = receipt.Index
-		written.Origin, _ = translog.NoteOrigin(receipt.Checkpoint) // a bad receipt fails when it is verified
-	}
+	written = writtenFrom(proven, fmt.Sprintf("%s?hash=%x", once.Base.JoinPath("assertions"), record.Payload.Artifact))
 	raw, err = strictjson.Marshal(written)
 	return written, raw, err
 }

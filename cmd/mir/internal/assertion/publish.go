@@ -92,7 +92,11 @@ func (p *publisher) make(family signing.Family, consent signing.Consent) {
 	if p.made.IsReady(family) {
 		return
 	}
-	err := p.made.Make(p.cmd.Context(), p.file.scan(p.cmd), family)
+	p.noteMade(family, consent, p.made.Make(p.cmd.Context(), p.file.scan(p.cmd), family))
+}
+
+// noteMade tells the signer what is wrong with a family. err is that of making it.
+func (p *publisher) noteMade(family signing.Family, consent signing.Consent, err error) {
 	if err == nil {
 		p.noteLimits(family, consent)
 	} else if !archive.IsRepeated(err, p.failures) {

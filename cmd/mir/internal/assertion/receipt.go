@@ -39,13 +39,20 @@ func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 		}
 		cli.Note(signer.cmd, warning, why, "the receipt contains the node's answer instead", id)
 	}
-	answer, err = withoutPrivate(answer)
+	return signer.saveReceipt(id, answer)
+}
+
+// saveReceipt writes a receipt without its private values, and returns its file. A failure is only a
+// warning, after which the result is "".
+func (signer *assertionSigner) saveReceipt(id string, proof []byte) string {
+	file := signer.receiptFile(id)
+	proof, err := withoutPrivate(proof)
 	if err == nil {
 		_ = keyfile.MakeFolder(signer.id.Folder()) // the receipts may be writable although this folder is not
 		err = os.MkdirAll(filepath.Dir(file), 0o700)
 	}
 	if err == nil {
-		err = atomicfile.WriteFile(file, answer, 0o600)
+		err = atomicfile.WriteFile(file, proof, 0o600)
 	}
 	if err != nil {
 		cli.Note(signer.cmd, "warning: the receipt could not be saved: %v", err)

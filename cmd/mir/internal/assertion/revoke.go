@@ -21,8 +21,8 @@ func newRevokeCommand() *cobra.Command {
 			"still show it, as revoked. It cannot be undone, but `mir assert` can make the same assertion again.\n\n" +
 			"If your home node is gone or refuses you, name any other node with --node. It needs no API key, as\n" +
 			"long as your domain vouches for your signing key.\n\n" +
-			"With --run, it revokes every assertion that one run of `mir assert` over a folder or a website has\n" +
-			"made, and no others. That needs your home node, and the run's list in .mir/runs.",
+			"With --run, it revokes every assertion that one run of `mir assert` has made over several files, a\n" +
+			"folder or a website, and no others. That needs your home node, and the run's list in .mir/runs.",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if r.run == "" {
 				return cobra.ExactArgs(1)(cmd, args)

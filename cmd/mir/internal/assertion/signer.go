@@ -103,11 +103,8 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	}
 	defer a.forgetPicture()
 	err = signer.create("/assertions", request, request, payload, a.path)
-	if earlier, isRepeat := errors.AsType[repeatError](err); isRepeat {
-		signer.noteMissingCodes(earlier, kind, a, func(signing.Plan) signing.Consent { return consentOf(signer.cmd) })
-	}
 	if err != nil {
-		return err
+		return signer.adviseOnRepeat(err, kind, a)
 	}
 	if !signer.flags.dryRun {
 		signer.warnOfContradiction(payload)
@@ -117,6 +114,15 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	}
 	// The codes follow the assertion, which must not wait for a long video.
 	return signer.publishCodes(payload.ID(), kind, a)
+}
+
+// adviseOnRepeat returns the error of an assertion. If an earlier run has made the same one, the hint then
+// names the codes that it lacks.
+func (signer *assertionSigner) adviseOnRepeat(err error, kind protocol.AssertionType, a *artifact) error {
+	if earlier, isRepeat := errors.AsType[repeatError](err); isRepeat {
+		signer.noteMissingCodes(earlier, kind, a, func(signing.Plan) signing.Consent { return consentOf(signer.cmd) })
+	}
+	return err
 }
 
 // publishCodes publishes the codes by which copies of an assertion's file are found.
@@ -169,6 +175,13 @@ func (signer *assertionSigner) create(
 	if err != nil {
 		return err
 	}
+	return signer.printAnswer(created, answer, payload, file, kept)
+}
+
+// printAnswer prints a new assertion, as text or as the home's answer. kept is the file of its receipt, or "".
+func (signer *assertionSigner) printAnswer(
+	created *client.Written, answer []byte, payload *protocol.AssertionPayload, file, kept string,
+) error {
 	signer.warnOfLink(created.Assertion.Issuer.Verification)
 	if !cli.WantsJSON(signer.cmd) {
 		if kept != "" {
