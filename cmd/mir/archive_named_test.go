@@ -17,10 +17,10 @@ import (
 	"testing"
 )
 
-func testNamedFilesAreChecked(t *testing.T, n *newsroom) {
+func testNamedFilesAreChecked(t *testing.T, agency *newsroom) {
 	const claimAll = "mir assert photos/*.jpg --type ISSUED_BY"
 	fake, small, own, wire := photo(430, 300, ""), photo(430, 180, ""), photo(431, 300, ""), photo(432, 300, "")
-	agency := newNewsroom(t, n.cluster, "wire.named-agency.test")
+	n := newNewsroom(t, agency.cluster, "customer.test")
 	agency.write("wire.jpg", wire)
 	agency.run(0, "mir assert wire.jpg --type ISSUED_BY")
 	n.write("photos/fake.jpg", fake, "photos/small.jpg", small, "photos/own.jpg", own, "photos/wire.jpg", wire,
@@ -30,7 +30,7 @@ func testNamedFilesAreChecked(t *testing.T, n *newsroom) {
 		"photos/fake.jpg: held back, because it is a file that you have denied",
 		"photos/twin.jpg: held back, because it is a file that you have denied",
 		"photos/small.jpg: held back, because it looks like a file that you have denied",
-		"photos/wire.jpg: held back, because it is a file that wire.named-agency.test has claimed")
+		"photos/wire.jpg: held back, because it is a file that named.test has claimed")
 	n.run(1, claimAll+" --json", `{"file":"photos/fake.jpg","error":"held back, because`,
 		`{"file":"photos/own.jpg","error":"the issuer already has an active ISSUED_BY`, "You have already signed")
 	n.run(1, `mir assert cut.jpg "$(mir hash photos/fake.jpg | cut -c1-64)" --type ISSUED_BY`,
@@ -52,7 +52,7 @@ func testNamedFilesAreChecked(t *testing.T, n *newsroom) {
 // testNamedFilesLookAsAlone compares the output for several files with that for a file that is named alone.
 func testNamedFilesLookAsAlone(t *testing.T, n *newsroom) {
 	n.write("a.jpg", photo(440, 400, ""), "b.txt", "alike b", ".hidden", "alike hidden", "c.jpg", photo(441, 400, ""))
-	varying := regexp.MustCompile(`[0-9a-f]{64}|(?m)^(To undo this run|To verify the receipt|Acting for).*\n`)
+	varying := regexp.MustCompile(`[0-9a-f]{64}|(?m)^(To undo this run|To verify the receipt|Acting for|\S+ has no peers).*\n`)
 	const label = " --type METHOD --scope camera --detail-code"
 	together := n.run(0, "mir assert a.jpg b.txt"+label)
 	n.run(0, "mir assertion revoke --run last", "(revoked: 2)")

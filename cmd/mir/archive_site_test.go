@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"runtime"
@@ -10,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"mirnode/client"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -147,8 +149,9 @@ func testDates(t *testing.T, n *newsroom) {
 	const words = "Published on 14 March 2013 in “The harbour reopens”."
 	for scene, tags := range map[int]int{340: 1, 341: 0} {
 		got, want := n.claim(photo(scene, 120, "")), words+" https://"+n.domain+"/old"
-		if got.Signed.Context != want || len(got.Metadata.Tags) != tags {
-			t.Errorf("picture %d has the context %q and the tags %q, want %q and %d", scene, got.Signed.Context, got.Metadata.Tags, want, tags)
+		gotTags := cmp.Or(got.Metadata, &client.Metadata{}).Tags
+		if got.Signed.Context != want || len(gotTags) != tags {
+			t.Errorf("picture %d has the context %q and the tags %q, want %q and %d", scene, got.Signed.Context, gotTags, want, tags)
 		}
 	}
 	n.write("copy.jpg", photo(340, 200, ""))

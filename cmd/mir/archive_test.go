@@ -268,6 +268,9 @@ func testCrashes(t *testing.T, n *newsroom) {
 		if answer.Request.URL.Path != "/assertions/batch" {
 			return nil
 		}
+		if output, _ := n.command("mir assert in --type ISSUED_BY").CombinedOutput(); !bytes.Contains(output, []byte("another run is using")) {
+			t.Errorf("a second run prints %q, want that it finds the first", output)
+		}
 		return victim.Load().Kill()
 	}
 	front := httptest.NewServer(proxy)
@@ -290,7 +293,6 @@ func testCrashes(t *testing.T, n *newsroom) {
 	if line, _ := bufio.NewReader(messages).ReadString('\n'); !strings.Contains(line, "connection refused: trying again") {
 		t.Errorf("the run says %q, want that it waits for the node", line)
 	}
-	n.run(3, "mir assert in --type ISSUED_BY", "another run is using")
 	n.cluster.Must(n.cluster.Start(t.Context(), 0))
 	io.Copy(io.Discard, messages)
 	if err := resumed.Wait(); err != nil || !strings.Contains(output.String(), "(signed: 21, codes added: 1, already signed: 99)") {

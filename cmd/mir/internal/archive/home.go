@@ -186,12 +186,21 @@ func (h *home) sendOnce(writes []*write) (later []*write, busy *client.Error, st
 			}
 			later, busy = append(later, w), refusal
 		case h.isHopeless(refusal):
-			stop = h.node.Explain(refusal)
+			stop = h.explain(refusal)
 		default:
-			w.done(result, h.node.Explain(refusal))
+			w.done(result, h.explain(refusal))
 		}
 	}
 	return later, busy, stop
+}
+
+// explain returns the error for a refused write, with the exit code that its own route would give.
+func (h *home) explain(refusal *client.Error) error {
+	err := h.node.Explain(refusal)
+	if end, ok := errors.AsType[*cli.Exit](err); ok && end.Code == cli.ExitMisuse { // as for a wrong query
+		return cli.Rejected(end.Err)
+	}
+	return err
 }
 
 // isHopeless reports whether a refusal concerns the issuer or its key, rather than one file.
