@@ -321,8 +321,9 @@ func TestPrintedWebhook(t *testing.T) {
 	defer proxy.Close()
 
 	out, code := mirAt(t, c, 0, shop.apiKey, "", "webhook", "add", strings.Replace(proxy.URL, "127.0.0.1", shop.domain, 1), "--alerts", "--json")
+	_, answer, _ := strings.Cut(out, "\n") // the first line says whom the command acts for
 	var hook client.Webhook
-	if json.Unmarshal([]byte(out), &hook) != nil || code != 0 {
+	if json.Unmarshal([]byte(answer), &hook) != nil || code != 0 {
 		t.Fatal(out)
 	}
 	c.Must(os.WriteFile(filepath.Join(receiver.Dir, "webhook.secret"), []byte(hook.Secret+"\n"), 0o600))

@@ -102,6 +102,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 
 	// The customer links the subject, and sees the shop's query. The peer is not asked about it.
 	invited := mir("-", "link", "invite", "--subject", claim.Subject, "--json")
+	_, invited, _ = strings.Cut(invited, "\n") // the first line says whom the command acts for
 	var invitation client.LinkStatus
 	c.Must(json.Unmarshal([]byte(invited), &invitation))
 	anna.must("POST", "/links/accept", map[string]string{"code": invitation.Code})

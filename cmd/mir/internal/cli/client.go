@@ -108,7 +108,8 @@ type Answer struct {
 }
 
 // Ask sends a request. It waits and repeats it as [Client.Policy] says.
-// An error means that there is no answer, which gives exit code 3, or that [Client.BeforeWriting] has failed.
+// An error means that there is no answer, which gives exit code 3, or that the API key belongs to
+// another issuer (see [Client.BeforeWriting]).
 func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, error) {
 	if c.Several() {
 		return c.askSeveral(method, path, contentType, body)

@@ -26,7 +26,8 @@ func NewClientOf(cmd *cobra.Command, address string) (*Client, error) {
 	return newClientAt(cmd, address, source)
 }
 
-// newClientAt is NewClientOf. Its errors name source as the place where the user has written the address.
+// newClientAt is NewClientOf. Its errors name source as the place where the user has written the
+// address.
 func newClientAt(cmd *cobra.Command, address, source string) (*Client, error) {
 	if strings.Contains(address, ",") {
 		return nil, WithHint("this command works with one node, and "+source+" names several",

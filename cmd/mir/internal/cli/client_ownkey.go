@@ -18,8 +18,8 @@ type ownKeyAnswer struct {
 	err error
 }
 
-// OwnKey returns whose API key the client has. It asks the node only once in a run. It returns nil for a
-// node before 1.0, which cannot tell.
+// OwnKey returns whose API key the client has. It asks the node only once in a run. It returns nil
+// for a node before 1.0, which cannot tell.
 func (c *Client) OwnKey() (*client.OwnAPIKey, error) {
 	c.contacts.asking.Lock()
 	defer c.contacts.asking.Unlock()

@@ -58,7 +58,8 @@ func (c *Client) Unreachable(err error) error {
 	return Unreachable(noAnswerError{WithHint(fmt.Sprintf("%s %s %s", what, where, problem), hint), err})
 }
 
-// homeHint returns the hint about a silent node that depends on the identity's home, or "" if there is none.
+// homeHint returns the hint about a silent node that depends on the identity's home, or "" if there
+// is none.
 func (c *Client) homeHint() string {
 	if c.context == nil || c.context.File.Node == "" {
 		return ""

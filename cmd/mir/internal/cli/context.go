@@ -8,7 +8,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// This file decides the node, the issuer and the API key of a command. No other code reads their variables.
+// This file decides the node, the issuer and the API key of a command. No other code reads their
+// variables.
 
 const (
 	// FlagNode names the node that a command asks.
@@ -84,9 +85,9 @@ type Context struct {
 	variableKeyNode string // the only node that may get variableKey
 }
 
-// ReadContext decides the node, the issuer and the API key of a command, from its flags, the variables
-// and the identity. It contacts nobody. If the identity cannot be read, only the methods that depend on
-// it fail.
+// ReadContext decides the node, the issuer and the API key of a command, from its flags, the
+// variables and the identity. It contacts nobody. If the identity cannot be read, only the methods
+// that depend on it fail.
 func ReadContext(cmd *cobra.Command) *Context {
 	c := &Context{cmd: cmd, kind: KindOf(cmd)}
 

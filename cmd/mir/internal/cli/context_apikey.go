@@ -17,9 +17,9 @@ import (
 // MaxAPIKeyBytes bounds an API key. Those of this project have less than 100 bytes.
 const MaxAPIKeyBytes = 512
 
-// addAPIKey gives a client the API key for its node, if there is one. The key of the flag is for any
-// node. The key in the variable is only for the node in MIR_NODE, or without that for the node of
-// --node. The identity's key is only for the identity's home.
+// addAPIKey gives a client the API key for its node, if there is one. The key of the flag is for
+// any node. The key in the variable is only for the node in MIR_NODE, or without that for the node
+// of --node. The identity's key is only for the identity's home.
 func (c *Context) addAPIKey(node *Client) (err error) {
 	switch {
 	case c.cmd.Flags().Changed(FlagAPIKeyFile):
@@ -53,9 +53,10 @@ func (c *Client) OfferAPIKeyToRead() error {
 	return c.OfferAPIKey()
 }
 
-// OfferAPIKey adds the API key for the client's node, for requests that may also work without one. A
-// key that was only found, and cannot be read, gives a warning instead of an error. At the identity's
-// home, a key of another issuer in MIR_API_KEY is misuse. After an error, the client has no key.
+// OfferAPIKey adds the API key for the client's node, for requests that may also work without one.
+// A key that was only found, and cannot be read, gives a warning instead of an error. At the
+// identity's home, a key of another issuer in MIR_API_KEY is misuse. After an error, the client has
+// no key.
 func (c *Client) OfferAPIKey() error {
 	context := ReadContext(c.cmd)
 	if context.File.ignored {

@@ -8,19 +8,21 @@ import (
 	"mirnode/client"
 )
 
-// This file keeps a command from acting for the wrong issuer. If the API key and the issuer disagree,
-// neither wins, because either may be the mistake: a stale variable, or a script in the wrong folder.
+// This file keeps a command from acting for the wrong issuer. If the API key and the issuer
+// disagree, neither wins, because either may be the mistake: a stale variable, or a script in the
+// wrong folder.
 
-// keyMustMatch reports whether the API key has to be one of IssuerID. Only an explicit --api-key-file
-// may override an identity that was merely found in the folder.
+// keyMustMatch reports whether the API key has to be one of IssuerID. Only an explicit
+// --api-key-file may override an identity that was merely found in the folder.
 func (c *Context) keyMustMatch() bool {
 	overrides := c.APIKeyFrom == FromFlag && c.IssuerFrom == FromIdentity && !c.File.named
 	return c.IssuerID != "" && !overrides
 }
 
-// checkAPIKey asks the node whose API key a client has, and refuses a key of the wrong issuer. If the
-// node cannot tell, it warns and returns nil. It also returns nil for a key that the node does not know,
-// if the issuer is known: the node will refuse the request itself, and can then name the issuer's home.
+// checkAPIKey asks the node whose API key a client has, and refuses a key of the wrong issuer. If
+// the node cannot tell, it warns and returns nil. It also returns nil for a key that the node does
+// not know, if the issuer is known: the node will refuse the request itself, and can then name the
+// issuer's home.
 func (c *Context) checkAPIKey(node *Client) (*client.OwnAPIKey, error) {
 	if node.APIKey == "" {
 		return nil, nil //nolint:nilnil // there is no key to ask about
@@ -40,8 +42,8 @@ func (c *Context) checkAPIKey(node *Client) (*client.OwnAPIKey, error) {
 	return key, err
 }
 
-// checkGivenKey is checkAPIKey for a command that may only read. It spares the request if the key and
-// the issuer both come from the identity.
+// checkGivenKey is checkAPIKey for a command that may only read. It spares the request if the key
+// and the issuer both come from the identity.
 func (c *Context) checkGivenKey(node *Client) error {
 	bothSaved := c.APIKeyFrom == FromIdentity && c.IssuerFrom == FromIdentity
 	if bothSaved || !c.keyMustMatch() {
@@ -88,9 +90,9 @@ func (c *Context) disagreement(node *Client, key *client.OwnAPIKey) error {
 		"Nothing was changed. To act for the issuer that "+issuerSource+" names, "+remedy+"."))
 }
 
-// CheckAPIKey returns what the node says about the client's API key. It fails if the key is not valid, or
-// belongs to another issuer than the command's. If the node cannot tell, it warns and returns nil. The
-// client must come from a [Context].
+// CheckAPIKey returns what the node says about the client's API key. It fails if the key is not
+// valid, or belongs to another issuer than the command's. If the node cannot tell, it warns and
+// returns nil. The client must come from a [Context].
 func (c *Client) CheckAPIKey() (*client.OwnAPIKey, error) {
 	if _, err := c.OwnKey(); err != nil {
 		return nil, err
@@ -102,7 +104,8 @@ func (c *Client) CheckAPIKey() (*client.OwnAPIKey, error) {
 func (c *Client) actsForIssuer() bool { return c.context != nil && c.context.kind == ActsForIssuer }
 
 // BeforeWriting checks the API key, and says once in a run for whom and where the command acts. Ask
-// calls it by itself. Call it before a write through [Client.Node], and before asking for a confirmation.
+// calls it by itself. Call it before a write through [Client.Node], and before asking for a
+// confirmation.
 func (c *Client) BeforeWriting() error {
 	if !c.actsForIssuer() {
 		return nil

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -12,9 +13,9 @@ import (
 // NewClient returns a client of the command's node, without an API key. A list of nodes is misuse.
 func NewClient(cmd *cobra.Command) (*Client, error) { return ReadContext(cmd).Connect() }
 
-// NewReader returns the client for a command that only reads public data. If several nodes are named,
-// each request goes to the best one, without credentials, and Base is the node that answered last. A
-// declared mirror takes the place of all nodes.
+// NewReader returns the client for a command that only reads public data. If several nodes are
+// named, each request goes to the best one, without credentials, and Base is the node that answered
+// last. A declared mirror takes the place of all nodes.
 func NewReader(cmd *cobra.Command) (*Client, error) {
 	c := ReadContext(cmd)
 	switch {
@@ -50,8 +51,8 @@ func (c *Context) nodeError() error {
 	return nil
 }
 
-// Connect returns a client of the node, without an API key. It replaces a domain in Node by the node's
-// URL, so that no later change in DNS can redirect the API key of a saved identity.
+// Connect returns a client of the node, without an API key. It replaces a domain in Node by the
+// node's URL, so that no later change in DNS can redirect the API key of a saved identity.
 func (c *Context) Connect() (*Client, error) {
 	if err := c.nodeError(); err != nil {
 		return nil, err
@@ -74,7 +75,8 @@ func (c *Context) NeedIssuer() error {
 	}
 	path := c.File.path
 	if c.File.ignored {
-		return WithHint(fmt.Sprintf("which issuer? There is a %s, but %s", path, whyUntrusted(c.cmd)), c.nearbyIdentity())
+		return WithHint(fmt.Sprintf("which issuer? There is a %s, but %s", path, whyUntrusted(c.cmd)),
+			c.nearbyIdentity())
 	}
 	message := "which issuer? There is no " + path
 	hint := "Name the issuer's file with --" + FlagIdentity + ", or set up the issuer in this folder with " +
@@ -84,18 +86,16 @@ func (c *Context) NeedIssuer() error {
 		hint = "Give the issuer's ID with --" + FlagIssuer + ", or set up the issuer in this folder with " +
 			"`mir issuer new`. The operator of your node gives you the ID and an API key (mir admin issuer new)."
 	}
-	if nearby := c.nearbyIdentity(); nearby != "" {
-		hint = nearby
-	}
-	return WithHint(message, hint)
+	return WithHint(message, cmp.Or(c.nearbyIdentity(), hint))
 }
 
-// nearbyIdentity says how to use an identity that the user has probably meant, but that does not count:
-// an unknown one in this folder, or their own in a parent folder. It returns "" if there is none.
+// nearbyIdentity says how to use an identity that the user has probably meant, but that does not
+// count: an unknown one in this folder, or their own in a parent folder. It returns "" if there is
+// none.
 func (c *Context) nearbyIdentity() string {
 	if c.File.ignored {
-		return fmt.Sprintf("If %s is yours, and did not come with somebody else's folder, name it: --%s %[1]s, or %[3]s.",
-			ShellQuote(c.File.path), FlagIdentity, EnvIdentity)
+		return fmt.Sprintf("If %s is yours, and did not come with somebody else's folder, name it: --%s %s, or %s.",
+			c.File.path, FlagIdentity, ShellQuote(c.File.path), EnvIdentity)
 	}
 	if c.File.IssuerID != "" {
 		return ""
@@ -108,9 +108,9 @@ func (c *Context) nearbyIdentity() string {
 		ShellQuote(folder), FlagIdentity, ShellQuote(path))
 }
 
-// Home returns a client of the node for a command that needs to know the issuer's ID. With keyNeeded
-// it is [Context.HomeOfKey], and a key that the user has given may name the issuer. Otherwise the
-// client has an API key only if there is one, and nobody is contacted.
+// Home returns a client of the node for a command that needs to know the issuer's ID. With
+// keyNeeded it is [Context.HomeOfKey], and a key that the user has given may name the issuer.
+// Otherwise the client has an API key only if there is one, and nobody is contacted.
 func (c *Context) Home(keyNeeded bool) (*Client, error) {
 	keyMayName := keyNeeded && c.NamesAPIKey() && !c.File.ignored
 	if err := c.NeedIssuer(); err != nil && !keyMayName {
@@ -133,9 +133,9 @@ func (c *Context) Home(keyNeeded bool) (*Client, error) {
 	return home, c.NeedIssuer()
 }
 
-// HomeOfKey returns a client of the node with the issuer's API key. A missing key is misuse, and so is
-// a key of another issuer. If the identity's key is only withheld because the node is not the home,
-// the client has no key, and that node's answer will name the home.
+// HomeOfKey returns a client of the node with the issuer's API key. A missing key is misuse, and so
+// is a key of another issuer. If the identity's key is only withheld because the node is not the
+// home, the client has no key, and that node's answer will name the home.
 func (c *Context) HomeOfKey() (*Client, error) {
 	node, err := c.connectWithKey()
 	if err != nil {
@@ -154,12 +154,9 @@ func (c *Context) HomeOfKey() (*Client, error) {
 			"It is sent to the node that "+EnvNode+" names by its URL, or --"+FlagNode+
 				" if that is not set, and to no other. --"+FlagAPIKeyFile+" sends one to any node.")
 	}
-	hint := c.nearbyIdentity()
-	if hint == "" {
-		hint = "Name its file with --" + FlagAPIKeyFile + ", or set " + EnvAPIKey +
-			". The node's operator creates one: mir admin issuer api-key new. In the portal: API keys."
-	}
-	return nil, WithHint("this needs the issuer's API key", hint)
+	hint := "Name its file with --" + FlagAPIKeyFile + ", or set " + EnvAPIKey +
+		". The node's operator creates one: mir admin issuer api-key new. In the portal: API keys."
+	return nil, WithHint("this needs the issuer's API key", cmp.Or(c.nearbyIdentity(), hint))
 }
 
 // connectWithKey returns a client of the node, with the API key if there is one for this node.

@@ -18,9 +18,9 @@ import (
 
 const maxIdentityBytes = 16 << 10
 
-// IdentityFile is the content of issuer.json: the issuer, its home, and the files of its keys. Paths
-// are relative to the file's folder. It contains no secret. All fields are empty if the file is
-// missing, cannot be read or does not count.
+// IdentityFile is the content of issuer.json: the issuer, its home, and the files of its keys.
+// Paths are relative to the file's folder. It contains no secret. All fields are empty if the file
+// is missing, cannot be read or does not count.
 type IdentityFile struct {
 	Node       string `json:"node"` // URL of the issuer's home
 	IssuerID   string `json:"issuerId"`
@@ -73,8 +73,8 @@ func readIdentity(cmd *cobra.Command, path string, named bool) *IdentityFile {
 	return f
 }
 
-// identityAbove returns the nearest parent of the working folder that has a trusted identity, and the
-// relative path of that identity. Both are "" if there is none.
+// identityAbove returns the nearest parent of the working folder that has a trusted identity, and
+// the relative path of that identity. Both are "" if there is none.
 func identityAbove(cmd *cobra.Command) (folder, path string) {
 	folder, err := os.Getwd()
 	if err == nil {
@@ -93,7 +93,8 @@ func identityAbove(cmd *cobra.Command) (folder, path string) {
 	return "", ""
 }
 
-// Begin starts a new identity at a path that has no file yet. Write will record it as the user's own.
+// Begin starts a new identity at a path that has no file yet. Write will record it as the user's
+// own.
 func (f *IdentityFile) Begin() { *f = IdentityFile{path: f.path, named: f.named, trusted: true} }
 
 // Path returns the path of the file, which need not exist.

@@ -91,8 +91,8 @@ func markTrusted(cmd *cobra.Command, path string, content []byte) error {
 	return atomicfile.WriteFile(file, append(data, '\n'), 0o600)
 }
 
-// Resolve returns the file for a path in issuer.json, or "" for "". An identity that was not written here
-// may only use files in its own folder.
+// Resolve returns the file for a path in issuer.json, or "" for "". An identity that was not
+// written here may only use files in its own folder.
 func (f *IdentityFile) Resolve(path string) (string, error) {
 	if path == "" {
 		return "", nil

@@ -61,8 +61,8 @@ func Suggested(cmd *cobra.Command, text string, more ...string) string {
 	return withFlags(cmd, text, givenFlags(cmd, more))
 }
 
-// Suggested adds the user's flags to the commands that a text suggests. If a link or the identity has chosen
-// the client's node, it also names that node for each command that would ask another.
+// Suggested adds the user's flags to the commands that a text suggests. If a link or the identity
+// has chosen the client's node, it also names that node for each command that would ask another.
 func (c *Client) Suggested(text string) string {
 	given := givenFlags(c.cmd, nil)
 	node := givenFlag{name: FlagNode, value: c.Base.String()}

@@ -20,7 +20,8 @@ func newEventsSetupCommand() *cobra.Command {
 		Short: "Set up a shop in this folder, and print the two TXT records that it needs",
 		Long: "Name the file with the API key that your node's operator gave you. The command prints the record that\n" +
 			"proves your domain, and the record of the key with which the node signs your events. It also writes\n" +
-			cli.DefaultIdentity + " and a new API key with all scopes, so that other commands need no flags in this folder.\n\n" +
+			cli.DefaultIdentity + " and a new API key with all scopes, so that other commands need no flags in " +
+			"this folder.\n\n" +
 			"Add both records to your DNS, and run the command again to check them. You can repeat it at any time.\n" +
 			"It never changes who can see your events, which are private unless you have chosen otherwise.\n\n" +
 			"The exit code is 1 if a check finds that a record is missing.",
@@ -106,7 +107,8 @@ func (s *shopSetup) connect() (err error) {
 	return err
 }
 
-const otherShopHint = "To set up another shop, use another folder, or name another file with --" + cli.FlagIdentity + "."
+const otherShopHint = "To set up another shop, use another folder, or name another file with --" +
+	cli.FlagIdentity + "."
 
 // identify asks whose API key this is. It refuses to replace the folder's issuer, or the issuer's domain.
 func (s *shopSetup) identify() error {

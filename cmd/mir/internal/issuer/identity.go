@@ -14,7 +14,8 @@ import (
 	"mirnode/internal/base/secret"
 )
 
-// Identity is the issuer that a command acts for. It adds the issuer's keys to the command's context.
+// Identity is the issuer that a command acts for. It adds the issuer's keys to the command's
+// context.
 type Identity struct{ *cli.Context }
 
 // AddIssuerFlags adds the flags that Home reads.
@@ -33,7 +34,8 @@ func AddHomeFlags(cmd *cobra.Command) {
 	cli.AddAPIKeyFlags(cmd)
 }
 
-// addNodeFlags adds the flags of a command that acts for an issuer. usage says what its node is for.
+// addNodeFlags adds the flags of a command that acts for an issuer. usage says what its node is
+// for.
 func addNodeFlags(cmd *cobra.Command, usage string) {
 	cli.AddNodeFlags(cmd, cli.ActsForIssuer)
 	cmd.Flags().Lookup(cli.FlagNode).Usage = usage + " " + cli.NodeDefault(cli.ActsForIssuer)
@@ -45,13 +47,15 @@ func AddSigningFlags(cmd *cobra.Command) {
 	keyfile.AddPassphraseFileFlag(cmd)
 }
 
-// ReadIdentity returns the issuer that issuer.json or the flags name. If there is none, that is misuse.
+// ReadIdentity returns the issuer that issuer.json or the flags name. If there is none, that is
+// misuse.
 func ReadIdentity(cmd *cobra.Command) (*Identity, error) {
 	id := &Identity{cli.ReadContext(cmd)}
 	return id, id.NeedIssuer()
 }
 
-// Home returns the issuer that a command acts for, and a client of its home, as [cli.Context.Home] does.
+// Home returns the issuer that a command acts for, and a client of its home, as [cli.Context.Home]
+// does.
 func Home(cmd *cobra.Command, keyNeeded bool) (*Identity, *cli.Client, error) {
 	id := &Identity{cli.ReadContext(cmd)}
 	home, err := id.Home(keyNeeded)

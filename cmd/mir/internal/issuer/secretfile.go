@@ -38,9 +38,9 @@ func (id *Identity) keepSecret(name, extension string, content []byte) (string, 
 	}
 }
 
-// keepAPIKey copies an API key into the identity's folder, so that the folder can be moved as a whole, and
-// returns the copy's path. from is where the key was read, or "" for MIR_API_KEY. A reference such as
-// env:NAME stays a reference. The caller has to write the identity.
+// keepAPIKey copies an API key into the identity's folder, so that the folder can be moved as a
+// whole, and returns the copy's path. from is where the key was read, or "" for MIR_API_KEY. A
+// reference such as env:NAME stays a reference. The caller has to write the identity.
 func (id *Identity) keepAPIKey(key, from string) (path string, err error) {
 	path = from
 	if _, isReference := secret.Variable(from); !isReference {
