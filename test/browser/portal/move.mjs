@@ -75,5 +75,5 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   assert.ok(askedNode, "the move did not wait for the node to catch up");
   assert.equal(lookUp(story)[0].issuer.movedTo.issuerId, issuer);
   await page.goto(`/portal/assertions?issuer=${issuer}`);
-  await see(page, "story.txt");
+  await see(page, story.hash); // the file's name has stayed with the old signer
 });

@@ -24,9 +24,8 @@ test("a page that is out of date says what has happened", async (t) => {
   await t.test("to a statement's title and note", async () => {
     await withdrawing.goto(address);
     await page.bringToFront();
-    await page.goto(address);
+    await Promise.all([page.waitForResponse("**/assertions/assertion_*"), page.goto(address)]);
     await steps.unfold(page, "Replace this statement");
-    await see(page.locator("#unsigned"), "Public titles");
     await edit(colleague, address, { "Public title": "The harbour fake", "Note for your team": "Legal has seen it." });
     await steps.type(page, "Context", "There was no fire.");
     await steps.push(page, /^Sign and replace: /);

@@ -85,7 +85,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   assert.equal(await secondWorks(), false);
   await choose(editor, "Choose files", file("late.jpg"));
   await signAs(editor, "ISSUED_BY");
-  await see(editor, "This browser has no key that can sign.");
+  await see(editor, "You are no longer a member of this team");
 
   await follow(owner, "Statements");
   await look(owner, "portal-assertions");

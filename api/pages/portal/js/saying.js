@@ -1,5 +1,5 @@
 // The fields in which people choose what they sign, and the preview of the headline that results.
-import { element as make, parseHTML, reason, say } from "../../js/dom.js";
+import { element as make, parseHTML, reason } from "../../js/dom.js";
 import { attach, onDomain, split } from "../../js/sourcelink.js";
 import { assertionsAbout, isOwn } from "./artifact.js";
 import { element, issuer, request, sentence, text } from "./common.js";
@@ -94,9 +94,9 @@ export function tagsOf(typed) {
 }
 
 /**
- * The file that a preview is about. `name` is set if other files will be signed with it, and `replaces` is the ID
- * of an assertion that is being superseded. `copies` says how readers will find copies of the file.
- * @typedef {{hash: string, name?: string, replaces?: string, copies?: () => Promise<string>}} Previewed
+ * The file that a preview is about. `hasOthers` is set if other files will be signed with it, and `replaces` is the
+ * ID of an assertion that is being superseded. `copies` says how readers will find copies of the file.
+ * @typedef {{hash: string, hasOthers?: boolean, replaces?: string, copies?: () => Promise<string>}} Previewed
  */
 
 /** The form of a page, with the fields, the button and the preview that depend on its choice. */
@@ -181,7 +181,7 @@ class Saying {
     try {
       const page = await this.preview(file);
       append(headlineOf(page), ...page.querySelectorAll("#outranked"));
-      if (file.name) append(make("p", "hint", ...say("do.preview.first", file.name)));
+      if (file.hasOthers) append(make("p", "hint", text("do.preview.first")));
       const copies = await file.copies?.();
       if (!copies || asked !== this.asked) return;
       const ofCopy = await this.preview(file, copies);

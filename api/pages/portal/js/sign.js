@@ -39,8 +39,8 @@ function showTitles() {
 function previewFirst() {
   const first = [...chosen].find((one) => one.hash);
   if (!first) return previewFor(undefined);
-  const name = chosen.size > 1 ? first.name : "";
-  previewFor({ hash: first.hash, name, replaces: first.offer.accepted(), copies: () => first.copies() });
+  const hasOthers = chosen.size > 1;
+  previewFor({ hash: first.hash, hasOthers, replaces: first.offer.accepted(), copies: () => first.copies() });
 }
 
 /** Shows the form while there are files. */
@@ -148,6 +148,8 @@ define({
       if (published > 0) watchPublication(element(".published"));
       listChanged();
     }
+    const offer = form.querySelector(".replacement input");
+    if (offer instanceof HTMLElement) offer.focus(); // it is far above the button
     if (all.some((one) => chosen.has(one))) throw new Error(`${summary()} ${text("do.rest")}`);
     return summary();
   },

@@ -2,10 +2,11 @@
 import { element as make } from "../../js/dom.js";
 import { element, text } from "./common.js";
 
-/** @param {string} key of the line's label @param {string[]} values */
+/** Returns a line, or nothing if it has no values. @param {string} key of the line's label @param {string[]} values */
 function line(key, values) {
+  if (values.length === 0) return [];
   const quoted = values.flatMap((value) => [", ", make("q", "", make("bdi", "", value))]).slice(1);
-  return [make("dt", "", text(key)), make("dd", "", ...(values.length > 0 ? quoted : [text("do.unsigned.none")]))];
+  return [make("dt", "", text(key)), make("dd", "", ...quoted)];
 }
 
 /**
