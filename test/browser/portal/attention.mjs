@@ -45,7 +45,7 @@ test("a newsroom under attack", async (t) => {
     mir("issuer", "new", ...rival, ...identity);
     mir("assert", photos[1].path, "--type", "ISSUED_BY", "--context", hostile, ...identity);
     const mail = await mailWith(chief, "has contested");
-    assert.match(mail, /courier-news\.test also says this file is theirs:\s+Lifeboat launch\.jpg/);
+    assert.match(mail, new RegExp(`courier-news.test also says this file is theirs:\\s+${photos[1].hash}`));
     assert(!mail.includes("onerror"), "the mail quotes the other issuer");
     await reloadUntil(editor, "could be mistaken for you");
     await look(editor, "portal-attention");
