@@ -255,7 +255,7 @@ func TestDeadEndsSayWhereToGo(t *testing.T) {
 	f.browse(t, f.browse(t, "/domains/www.news.example", 200).link("See the page of news.example"), 200).has("verified for less than 30 days, since")
 	f.browse(t, "/domains/other.example", 200).lacks("See the page of")
 	f.browse(t, "/nothing", 404).has("no page at this address.", "the whole address.").lacks("openapi")
-	f.browse(t, "/proof/"+file("copy"), 404).has("save the proof of that file")
+	f.browse(t, "/proof/"+file("copy"), 404).has("look up the file itself")
 }
 
 func TestTheTitlesOfAFeedTellFilesApart(t *testing.T) {

@@ -73,7 +73,7 @@ func (d Domain) AppendFeed(b []byte) ([]byte, error) {
 }
 
 func (d Domain) entryOf(s *words.Listed, list string) atomEntry {
-	title, link := entryTitle(s), sharelink.To(d.URL, s.ID, "")
+	title, link := entryTitle(s), sharelink.To(d.URL, s.ID)
 	var lines []string
 	if len(s.Ended) > 0 {
 		title, lines = words.Text("directory.feed.ended", title), append(lines, s.Ended.String()+".")

@@ -11,7 +11,7 @@ import (
 	"mirnode/api/pages"
 	"mirnode/client"
 	"mirnode/internal/format/language"
-	"mirnode/internal/reading/words"
+	"mirnode/internal/reading/inquiry"
 )
 
 // editedGerman returns the German catalogue after a replacement in its files.
@@ -35,7 +35,7 @@ func editedGerman(t *testing.T, old, replacement string) *language.Language {
 func pageOfMiss(t *testing.T, l *language.Language) string {
 	page, err := language.Whole(l, func(l *language.Language) ([]byte, error) {
 		site := pages.Site{Lang: language.Choice{Language: l}}
-		return pages.Append(nil, pages.Share{Site: site, ID: hash, Reading: words.In(l).Read(&client.Lookup{}, "")})
+		return pages.Append(nil, pages.NewShare(site, new(inquiry.Node).OfLookup(&client.Lookup{ArtifactHash: hash})))
 	})
 	if err != nil {
 		t.Fatal(err)

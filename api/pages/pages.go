@@ -38,6 +38,9 @@ type Site struct {
 	TipLine  string // like Contact, for readers who have found nothing
 	Accounts bool
 	Lang     language.Choice // the zero value means English, without a switch
+	// OutOfDate is the warning of a node that is out of date, in that language, and otherwise "". It is for
+	// pages without an answer, since an answer has its own cautions.
+	OutOfDate string
 }
 
 func (s Site) shownIn() *language.Language { return s.Lang.Shown() }
@@ -54,15 +57,13 @@ type Lookup struct {
 	// It is nil for none, and a pointer so that a Lookup stays comparable.
 	Examples *[]string
 	IsMirror bool // the node has no domain, so URL is that of a public node
-	// OutOfDate is the warning of a node that is out of date, in the page's language, and otherwise "".
-	OutOfDate string
 }
 
 // Refusal says why there is no page.
 type Refusal struct {
 	Site
 	Message, Hint string
-	OutOfDate     string // as in Lookup, if the node lacks a record
+	LacksRecord   bool // the node has not found a record, so it matters whether it is out of date
 }
 
 func (Lookup) template() string  { return "lookup.html" }

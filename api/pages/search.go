@@ -56,13 +56,12 @@ var (
 	// A file's own address often has 64 hex digits too, so only those in a MIR link count.
 	linkToFile = lazyregexp.New(
 		`(?:/a/|/proof/|/(?:assertions|badge)\?(?:\S*&)?hash=)(?:sha256:)?([0-9a-f]{8,})(\.[a-z][a-z0-9]{1,3}\b|[g-z_-])?`)
-	linkToSubject   = lazyregexp.New(`/claims\?(?:\S*&)?subject=([0-9a-f]{64})\b`)
-	linkToLog       = lazyregexp.New(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
-	linkToDomain    = lazyregexp.New(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
-	recordID        = lazyregexp.New(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
-	fileName        = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?|json|html?|txt|eml)$`)
-	sharedParameter = lazyregexp.New(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
-	hexDigits       = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
+	linkToSubject = lazyregexp.New(`/claims\?(?:\S*&)?subject=([0-9a-f]{64})\b`)
+	linkToLog     = lazyregexp.New(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
+	linkToDomain  = lazyregexp.New(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
+	recordID      = lazyregexp.New(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
+	fileName      = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?|json|html?|txt|eml)$`)
+	hexDigits     = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
 )
 
 // ParseSearch tells what a text is. It never asks anybody, and never fetches an address.
@@ -106,22 +105,33 @@ func parseID(text string) Search {
 	switch {
 	case found == nil:
 		return Search{}
-	case strings.Contains(sharedQuery(text), found[0]) && linkedDigits(text) != "": // it only leads a file's page
+	case isSpeakerOfLink(text, found[0]):
 		return Search{}
 	case protocol.IsIssuerID(found[0]):
 		return Search{SearchPage, IssuerPath(found[0])}
 	case found[1] != "issuer" && len(found[2]) == 64:
-		return Search{SearchPage, "/a/" + found[0]}
+		return pageOf(text, found[0])
 	case len(found[2]) < 8: // part of a name, or of somebody else's address
 		return Search{}
 	}
 	return Search{SearchCutID, found[0]}
 }
 
+// pageOf returns the page that answers the whole question of a text's link to an ID.
+func pageOf(text, id string) Search {
+	return Search{SearchPage, sharelink.QuestionIn(text, id).Link("")}
+}
+
+// isSpeakerOfLink reports whether an ID only says who leads the page of a text's link to a file.
+func isSpeakerOfLink(text, id string) bool {
+	digits := linkedDigits(text)
+	return digits != "" && sharelink.QuestionIn(text, digits).Issuer == id
+}
+
 // parseLink finds a link to any node, and returns the same page at this one.
 func parseLink(text string) Search {
 	if digits := linkedDigits(text); len(digits) == 64 {
-		return Search{SearchPage, "/a/" + digits + sharedQuery(text)}
+		return pageOf(text, digits)
 	}
 	if found := linkToSubject.FindStringSubmatch(text); found != nil {
 		return Search{SearchPage, SubjectPath(found[1])}
@@ -135,18 +145,6 @@ func parseLink(text string) Search {
 		return Search{SearchPage, found}
 	}
 	return Search{}
-}
-
-// sharedQuery returns the parameters with which a shared link chooses what its page leads with, or "".
-func sharedQuery(link string) string {
-	var kept []string
-	for _, found := range sharedParameter.FindAllStringSubmatch(link, -1) {
-		kept = append(kept, found[1])
-	}
-	if kept == nil {
-		return ""
-	}
-	return "?" + strings.Join(kept, "&")
 }
 
 // linkedDigits returns the whole or shortened hash in a link to a file's page, or "".

@@ -15,7 +15,7 @@ import (
 	"github.com/boombuler/barcode/qr"
 
 	"mirnode/internal/base/lazyregexp"
-	"mirnode/internal/format/sharelink"
+	"mirnode/internal/reading/inquiry"
 	"mirnode/internal/reading/words"
 )
 
@@ -29,10 +29,36 @@ type Share struct {
 	Alike   []words.Likeness
 	More    int  // how many statements Cursor leads to; 0 if that is not known
 	Later   bool // the reader has followed a cursor, so the list of statements is open
-	Ended   bool // the link names a statement that has ended, while the headline is about another
-	// OutOfDate is as in Lookup, and only for a claim. The sentences about a file have their own warning.
-	OutOfDate string
+	// Assertion is the ID by which the link names the file, if that statement has ended. It is "" otherwise.
+	Assertion string
 }
+
+// NewShare returns the page of an answer.
+func NewShare(site Site, answer *inquiry.Answer) Share {
+	s := Share{Site: site, ID: answer.Question.ID}
+	s.Reading, s.Alike = words.In(site.Lang.Language).ReadInquiry(answer, site.Name)
+	if s.NamedEnded != "" {
+		s.Assertion = s.ID
+	}
+	if answer.File != nil {
+		lookup := answer.File.Evidence.Lookup
+		s.ID = answer.File.Hash
+		s.Cursor, s.More = lookup.Cursor, lookup.More
+		s.Damaged = lookup.Damaged > 0
+	}
+	return s
+}
+
+// Continued returns the page with the statements of a later page of its look-up.
+func (s Share) Continued(later Share) Share {
+	s.Reading, s.Later = s.Reading.Continued(later.Reading), true
+	s.Cursor, s.More = later.Cursor, later.More
+	s.Damaged = later.Damaged
+	return s
+}
+
+// HasProof reports whether the answer rests on any signed record.
+func (s Share) HasProof() bool { return len(s.Statements) > 0 || s.OfCopy() }
 
 func (Share) template() string { return "share.html" }
 
@@ -50,7 +76,7 @@ func FindID(text string) string {
 }
 
 // Link returns the address of a page that leads with the same sentences.
-func (s Share) Link() string { return s.Lang.Keep(sharelink.To(s.URL, s.ID, s.Query())) }
+func (s Share) Link() string { return s.Lang.Keep(s.URL + "/a/" + s.ID + s.Query()) }
 
 // DescriptionLink returns Link in the form that the protocol gives for a video's description.
 func (s Share) DescriptionLink() string {
@@ -106,14 +132,17 @@ func (s Share) remarks() []remark {
 		}
 		return list
 	}
-	var added []remark
+	var added, first []remark
+	if s.NamedEnded != "" {
+		first = cautions([]words.Sentence{{{Text: s.NamedEnded}}})
+	}
 	for _, a := range s.Additions {
 		added = slices.Concat(added, []remark{{Sentence: a.Says}}, cautions(a.Cautions))
 	}
 	if s.Doubtful {
-		return append(cautions(s.Cautions), added...)
+		return slices.Concat(first, cautions(s.Cautions), added)
 	}
-	return append(added, cautions(s.Cautions)...)
+	return slices.Concat(first, added, cautions(s.Cautions))
 }
 
 // MoreLabel returns the text of the link to further statements.

@@ -36,6 +36,12 @@ type Saved struct {
 	Indexes map[string]*client.IndexProof `json:"indexes,omitempty"`
 	// Evidence is for [Options.Evidence]. Files from older nodes have none.
 	Evidence []string `json:"evidence,omitempty"`
+
+	// Question is what follows /a/ in the link whose answer was saved. It can name similar files, whose
+	// assertions are then among the others. Coverage is that of a node which may have missed a record.
+	// Neither is proved, and files from older nodes have neither.
+	Question string           `json:"question,omitzero"`
+	Coverage *client.Coverage `json:"coverage,omitempty"`
 }
 
 // SavedClaim is a claim as it was signed.

@@ -40,7 +40,7 @@ func (a *API) writeAlike(c *gin.Context, in language.Choice, contentType string,
 			return b, err
 		}
 		noteComparisons(found, c.QueryArray("compared"))
-		s.read(found)
+		s.showSearch(found)
 		return build(s, b)
 	})
 }

@@ -40,13 +40,13 @@ func (s *shared) appendAnswer(b []byte) ([]byte, error) {
 	if !s.OfFile() {
 		return b, errNoFile
 	}
-	page := answered{Answer: report.NewIn(s.Lang.Language, s.answer, s.URL, s.Name), Comparables: s.Comparables()}
+	page := answered{Answer: report.NewIn(s.Lang.Language, s.answer.File, s.URL, s.Name), Comparables: s.Comparables()}
 	for i := range s.Alike {
 		like := &s.Alike[i]
 		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak})
 	}
 	page.CodeRecords = map[string][]string{}
-	for _, said := range position.Mentioned(s.answer) {
+	for _, said := range position.Mentioned(s.answer.File) {
 		if records := position.CodeRecords(said); len(records) > 0 {
 			page.CodeRecords[said.Assertion.ID] = records
 		}

@@ -1,8 +1,6 @@
 package web
 
 import (
-	"cmp"
-
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
@@ -12,19 +10,17 @@ import (
 
 // qrCode is GET /a/{id}/qr.svg.
 func (a *API) qrCode(c *gin.Context) error {
-	ofCopy := c.Query("like") != "" // the link then has the hash of a reader's file
-	find := a.findNamed
-	if c.Query("domain") != "" || c.Query("issuer") != "" || ofCopy { // the code has them too
-		find = a.findShared
-	}
 	return a.Wire.WriteRendered(c, wire.SVG, wire.ManyReserve, wire.NamedLanguage(c),
 		func(in language.Choice) (wire.Rendering, error) {
-			s, err := find(c, in)
+			q, err := questionOf(c)
+			if err == nil && (q.IsOfClaim() || q.IsOfAssertion()) { // a code must not lead to a missing record
+				_, err = a.findShared(c, in)
+			}
 			if err != nil {
 				return wire.Rendering{}, err
 			}
-			s.ID = cmp.Or(s.only, s.ID) // a statement's link keeps its speaker
-			code := pages.QRCode(s.Link())
+			code := pages.QRCode(in.Keep(q.Link(a.Wire.Site(c).URL)))
+			ofCopy := len(q.Matches) > 0 || q.Search != "" // the link then has the hash of a reader's file
 			return wire.Rendering{From: code, Append: code.Append, Private: ofCopy}, nil
 		})
 }

@@ -1,18 +1,16 @@
 package web
 
 import (
-	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
 	"mirnode/api/pages"
-	"mirnode/client"
+	"mirnode/assertions/proof"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/language"
-	"mirnode/internal/reading/position"
-	"mirnode/internal/reading/words"
 	"mirnode/internal/serving/rules/savedproof"
 )
 
@@ -31,52 +29,63 @@ func (a *API) savedProof(c *gin.Context) error {
 		if err != nil {
 			return b, err
 		}
-		id := cmp.Or(s.only, s.ID)
+		id := s.answer.Question.ID
 		c.Header("Content-Disposition", `attachment; filename="mir-proof-`+id[len(id)-64:][:12]+`.html"`)
 		c.Header("Content-Security-Policy", wire.StrictCSP[0]+"; sandbox allow-downloads")
 		return page.Append(b)
 	})
 }
 
-// proofPage returns the proof of what a link names. For a file, it words only what was proved.
-func (a *API) proofPage(c *gin.Context, s *shared) (page pages.Saved, err error) {
+// proofPage returns the proof of a link's answer.
+func (a *API) proofPage(c *gin.Context, s *shared) (pages.Saved, error) {
 	ctx, asker := c.Request.Context(), a.Wire.ClientKey(c)
-	page = pages.Saved{Share: s.Share, Time: a.Now()}
 	if a.Coverage.Now().MirrorOf() != "" {
-		page.Name = unnamedMirror
+		s.Name = unnamedMirror
+		s.show(s.answer)
 	}
-	if s.claim != nil {
-		page.Data, err = a.Prover.ProveClaim(ctx, asker, s.claim, s.claimFacts)
-		return page, err
+	var data *proof.Saved
+	var proved []string
+	var err error
+	if claim := s.answer.Claim; claim != nil {
+		data, err = a.Prover.ProveClaim(ctx, asker, claim.Signed, s.source.claimFacts)
+		proved = []string{s.ID}
+	} else {
+		data, proved, err = a.Prover.ProveAssertions(ctx, asker, s.assertionIDs())
 	}
-	proved := client.Lookup{Conflicts: s.State == words.Disagree}
-	page.Data, proved.Assertions, err = a.Prover.ProveAssertions(ctx, asker, s.assertionIDs())
 	if errors.Is(err, savedproof.ErrNothingToProve) {
-		return page, s.nothingToProve()
+		return pages.Saved{}, s.nothingToProve()
 	}
 	if err != nil {
-		return page, err
+		return pages.Saved{}, err
 	}
-	answer := position.Weigh(position.Evidence{Lookup: &proved, Asked: s.asked, Issuer: s.issuer})
-	page.Reading, _ = words.ReadAnswer(answer, page.Name)
-	page.Partly = len(proved.Assertions) < len(s.Statements) || s.lookup.Truncated || s.Damaged
-	return page, nil
+	return pages.NewSaved(s.Share, s.answer, data, proved, a.Now()), nil
 }
 
 // nothingToProve refuses a proof in the look-up's own words, which say whether the node lacks records.
 func (s *shared) nothingToProve() error {
-	const hint = "that is not evidence of anything. A proof covers only the exact file, so if a look-up finds a " +
-		"similar one, save the proof of that file"
+	const hint = "that is not evidence of anything. A hash finds no similar files, so look up the file itself"
 	return refusal.New(refusal.NotFound, hint, "no proof can be saved. %s", s.Headline.String())
 }
 
-// assertionIDs returns the assertion that the link names, or else all that its page shows.
+// assertionIDs returns the assertion that the link names, or else all that its page shows. Those with a
+// sentence come first, because a proof has limited room.
 func (s *shared) assertionIDs() (ids []string) {
-	if s.only != "" {
-		return []string{s.only}
+	if q := s.answer.Question; q.IsOfAssertion() {
+		return []string{q.ID}
+	}
+	add := func(id string) {
+		if !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+	}
+	for _, said := range s.answer.File.Grounds() {
+		add(said.Assertion.ID)
 	}
 	for _, statement := range s.Statements {
-		ids = append(ids, statement.ID)
+		add(statement.ID)
+	}
+	for _, like := range s.Alike {
+		add(like.ID)
 	}
 	return ids
 }

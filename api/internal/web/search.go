@@ -15,6 +15,8 @@ import (
 	"mirnode/api/pages"
 	"mirnode/client"
 	"mirnode/internal/format/language"
+	"mirnode/internal/reading/inquiry"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 	"mirnode/store"
 )
@@ -59,11 +61,10 @@ func (a *API) lookupPage(c *gin.Context) error {
 	if examples := a.examples(); len(examples) > 0 {
 		page.Examples = &examples
 	}
-	in.Here = queryWith(c, "q")
+	in.Here = queryWith(c, url.Values{}, "q")
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
 	return a.Wire.WriteRendered(c, wire.HTML, wire.FoundReserve, in, func(in language.Choice) (wire.Rendering, error) {
-		page.Lang = in
-		page.OutOfDate = a.Wire.OutOfDate(in)
+		page.Site = a.Wire.SiteIn(c, in)
 		page.Answer = answer.worded(page.Site)
 		render := func(b []byte) ([]byte, error) { return pages.Append(b, page) }
 		return wire.Rendering{From: page, Append: render, Private: text != ""}, nil
@@ -73,7 +74,7 @@ func (a *API) lookupPage(c *gin.Context) error {
 // searchResult is the result of a search before it is put into words.
 type searchResult struct {
 	pages.Answer
-	files []*client.Lookup
+	files []*inquiry.Answer
 }
 
 // worded returns the answer in the site's language. It is nil if nothing was searched for.
@@ -82,9 +83,8 @@ func (f *searchResult) worded(site pages.Site) *pages.Answer {
 		return nil
 	}
 	answer := f.Answer
-	for _, lookup := range f.files {
-		reading := words.In(site.Lang.Language).Read(lookup, site.Name)
-		answer.Files = append(answer.Files, pages.Share{Site: site, Reading: reading, ID: lookup.ArtifactHash})
+	for _, file := range f.files {
+		answer.Files = append(answer.Files, pages.NewShare(site, file))
 	}
 	return &answer
 }
@@ -145,26 +145,26 @@ func (a *API) searchPrefix(c *gin.Context, answer *searchResult) (next string, e
 
 // readFiles returns those of the files about which the node has something to say. They keep their
 // order within each rank of issuers.
-func (a *API) readFiles(c *gin.Context, artifacts [][32]byte) (files []*client.Lookup, err error) {
+func (a *API) readFiles(c *gin.Context, artifacts [][32]byte) (files []*inquiry.Answer, err error) {
 	if a.Assertions == nil {
 		return nil, nil
 	}
-	covered := a.Coverage.Now()
+	node := a.sourceFor(c)
 	for _, artifact := range artifacts {
 		lookup, err := a.Assertions.Lookup(c.Request.Context(), artifact, client.Filter{}, "")
 		if err != nil {
 			return nil, err
 		}
-		lookup.Coverage = covered.Summary(lookup.Assertions...)
-		if words.Read(lookup, "").State != words.None {
-			files = append(files, lookup)
+		if answer := node.OfLookup(lookup); answer.File.State != position.StateNone {
+			files = append(files, answer)
 		}
 	}
-	slices.SortStableFunc(files, func(x, y *client.Lookup) int { return bestRank(x.Assertions) - bestRank(y.Assertions) })
+	slices.SortStableFunc(files, func(x, y *inquiry.Answer) int { return bestRank(x) - bestRank(y) })
 	return files, nil
 }
 
-func bestRank(assertions []client.Assertion) int {
+func bestRank(file *inquiry.Answer) int {
+	assertions := file.File.Evidence.Lookup.Assertions
 	best := words.Rank(&client.Assertion{})
 	for i := range assertions {
 		best = min(best, words.Rank(&assertions[i]))

@@ -37,9 +37,7 @@ func (srv *Server) ForPeople(h Handler) Handler {
 			}
 			return InLanguage(c, choice, func(choice language.Choice) ([]byte, error) {
 				page := pages.Refusal{Site: srv.SiteIn(c, choice)}
-				if p.Status == http.StatusNotFound && pages.FindID(c.Request.URL.Path) != "" {
-					page.OutOfDate = srv.OutOfDate(choice)
-				}
+				page.LacksRecord = p.Status == http.StatusNotFound && pages.FindID(c.Request.URL.Path) != ""
 				page.Message, _ = choice.Shown().Refusal(p.Message)
 				page.Hint, _ = choice.Shown().Refusal(p.Hint)
 				return pages.Append(b, page)
@@ -68,10 +66,6 @@ func (srv *Server) Site(c *gin.Context) pages.Site {
 func (srv *Server) SiteIn(c *gin.Context, choice language.Choice) pages.Site {
 	site := srv.Site(c)
 	site.Lang = choice
+	site.OutOfDate = words.In(choice.Language).OutOfDate(srv.Coverage.Now().Summary())
 	return site
-}
-
-// OutOfDate returns the warning for a page if the node is out of date, and otherwise "".
-func (srv *Server) OutOfDate(choice language.Choice) string {
-	return words.In(choice.Language).OutOfDate(srv.Coverage.Now().Summary())
 }

@@ -2824,6 +2824,7 @@ async function statementBy(d, { answer: { proof }, verified: { issuer, logged, a
 var MAX_SAVED_BYTES = 8388608;
 var MAX_SAVED = 50;
 var MAX_LEVELS = 64;
+var QUESTION = /^(claim_|assertion_)?[0-9a-f]{64}(\?[\w%&=~.-]*)?$/;
 var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
 function between(page, mark, end2) {
@@ -2864,7 +2865,7 @@ async function verifySaved(page, trust) {
   }
   const claim = saved.claim ? await verifySavedClaim(saved.claim, trust) : null;
   need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
-  return { assertions, claim };
+  return { assertions, claim, question: QUESTION.test(saved.question) ? String(saved.question) : "" };
 }
 async function verifySavedClaim({ record, receipt, key, loggedAt: loggedAt2 }, trust) {
   checkOptions(trust);

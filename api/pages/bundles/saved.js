@@ -2515,6 +2515,7 @@ async function statementBy(d, { answer: { proof }, verified: { issuer, logged, a
 var MAX_SAVED_BYTES = 8388608;
 var MAX_SAVED = 50;
 var MAX_LEVELS = 64;
+var QUESTION = /^(claim_|assertion_)?[0-9a-f]{64}(\?[\w%&=~.-]*)?$/;
 var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
 function between(page, mark, end2) {
@@ -2555,7 +2556,7 @@ async function verifySaved(page, trust) {
   }
   const claim = saved.claim ? await verifySavedClaim(saved.claim, trust) : null;
   need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
-  return { assertions, claim };
+  return { assertions, claim, question: QUESTION.test(saved.question) ? String(saved.question) : "" };
 }
 async function verifySavedClaim({ record, receipt, key, loggedAt: loggedAt2 }, trust) {
   checkOptions(trust);
@@ -2673,6 +2674,12 @@ var source = document.documentElement.outerHTML;
 var proved = await showSteps(find(".check"), () => verifySaved(source, savedKeys(source)), "js.limits.saved");
 document.body.dataset.outcome = find(".check").dataset.outcome;
 find(".seal").textContent = find(".outcome").textContent;
+function outcomeOf(hash) {
+  if (!hash) return "js.file.unreadable";
+  const about = proved?.assertions.filter((a) => a.artifactHash === hash) ?? [];
+  if (about.length > 0) return about.length === proved?.assertions.length ? "js.file.same" : "js.file.some";
+  return proved?.question.startsWith(hash) ? "js.file.named" : "js.file.other";
+}
 var copy = document.querySelector("input");
 find("#compare").hidden = !proved?.assertions.length;
 copy?.addEventListener("change", async () => {
@@ -2680,6 +2687,5 @@ copy?.addEventListener("change", async () => {
   if (!file) return;
   out.replaceChildren(...say("js.check.running"));
   const sum = await hashFile(file).catch(() => "");
-  const same = proved?.assertions.every((a) => a.artifactHash === sum);
-  if (copy.files?.[0] === file) out.replaceChildren(...say(!sum ? "js.file.unreadable" : same ? "js.file.same" : "js.file.other"));
+  if (copy.files?.[0] === file) out.replaceChildren(...say(outcomeOf(sum)));
 });

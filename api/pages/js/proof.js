@@ -36,14 +36,28 @@ export async function aboutProof(page, name, mayNameDomain = !sendsOnlyHash()) {
     return withSteps(await aboutClaim(signed, { inside: name, mayNameDomain, proved: verified.claim }), steps);
   }
 
-  // A node saves statements about one file, but anybody can put genuine ones about several files together.
   const readings = [];
-  for (const hash of new Set(verified.assertions.map((a) => a.artifactHash))) {
-    const ids = verified.assertions.filter((a) => a.artifactHash === hash).map((a) => a.id);
-    readings.push(await aboutNamedFile(hash, ids));
-  }
+  for (const [question, ids] of questionsOf(verified)) readings.push(await aboutNamedFile(question, ids));
   withSteps(readings[readings.length - 1], steps);
   return element("div", "", ...readings);
+}
+
+/**
+ * Returns what to ask about a proof today, with the IDs of the statements that each question covers. Anybody can put
+ * genuine statements together, so a file that the proof's own question does not name gets a question of its own.
+ * @param {import("./steps.js").Verified} verified
+ */
+function questionsOf({ question, assertions }) {
+  const isNamed = (/** @type {(typeof assertions)[0]} */ a) =>
+    question.startsWith(a.artifactHash) || question.includes(a.id.replace("assertion_", ""));
+  const namedFiles = assertions.filter(isNamed).map((a) => a.artifactHash);
+  /** @type {Map<string, string[]>} */
+  const questions = new Map();
+  for (const { id, artifactHash } of assertions) {
+    const asked = namedFiles.includes(artifactHash) ? question : artifactHash;
+    questions.set(asked, [...(questions.get(asked) ?? []), id]);
+  }
+  return questions;
 }
 
 /** Verifies a saved proof with the keys that domains publish now. @param {string} page */
@@ -89,10 +103,10 @@ function withSteps(reading, steps) {
 
 /**
  * Returns what the node knows today about the file that a proof names, and about the proof's statements.
- * @param {string} hash @param {string[]} ids of the statements
+ * @param {string} question what follows /a/ in the file's link @param {string[]} ids of the statements
  */
-async function aboutNamedFile(hash, ids) {
-  const today = await onRecord(hash).catch(failed);
+async function aboutNamedFile(question, ids) {
+  const today = await onRecord(question).catch(failed);
   if (!today.querySelector(".statement")) return withoutRecord(today);
 
   const fates = await Promise.all(ids.map((id) => fateOf(id, today)));
@@ -118,7 +132,7 @@ function withoutRecord(today) {
  * @param {string} id @param {HTMLElement} today @returns {Promise<"stands" | "ended" | "unknown">}
  */
 async function fateOf(id, today) {
-  const listed = today.querySelector(`.statement[data-id="${id}"]`);
+  const listed = today.querySelector(`.statement:is([data-id="${id}"], [data-alike="${id}"])`);
   if (listed) return listed.querySelector(".ended") ? "ended" : "stands";
   try {
     const { assertion } = JSON.parse(await fetchText(`/assertions/${id}`));

@@ -10,13 +10,14 @@ import { sendsOnlyHash } from "./exact.js";
 export const failed = (error) => element("p", "caution", ...say("js.file.failed", reason(error)));
 
 /**
- * @param {string} id of a claim, or a file's hash
+ * @param {string} link what follows /a/ in a link: the ID of a claim or a file's hash, and perhaps a query
  * @param {import("./evidence.js").Question} [question] to find similar files too
  * @param {string} [domain] the only one whose statements are wanted
  */
-export async function onRecord(id, question = {}, domain = "") {
+export async function onRecord(link, question = {}, domain = "") {
   const query = queryOf(question, domain, document.body.dataset.lang);
-  return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, question.body)));
+  const path = `/a/${link}${link.includes("?") ? query.replace("?", "&") : query}`;
+  return find(".reading", parseHTML(await fetchText(path, undefined, question.body)));
 }
 
 /**

@@ -8,6 +8,14 @@ const proved = await showSteps(find(".check"), () => verifySaved(source, savedKe
 document.body.dataset.outcome = find(".check").dataset.outcome;
 find(".seal").textContent = find(".outcome").textContent;
 
+/** Says how a file relates to the signed records. @param {string} hash of the file, or "" if it cannot be read */
+function outcomeOf(hash) {
+  if (!hash) return "js.file.unreadable";
+  const about = proved?.assertions.filter((a) => a.artifactHash === hash) ?? [];
+  if (about.length > 0) return about.length === proved?.assertions.length ? "js.file.same" : "js.file.some";
+  return proved?.question.startsWith(hash) ? "js.file.named" : "js.file.other";
+}
+
 const copy = document.querySelector("input");
 find("#compare").hidden = !proved?.assertions.length;
 copy?.addEventListener("change", async () => {
@@ -15,6 +23,5 @@ copy?.addEventListener("change", async () => {
   if (!file) return;
   out.replaceChildren(...say("js.check.running"));
   const sum = await hashFile(file).catch(() => "");
-  const same = proved?.assertions.every((a) => a.artifactHash === sum);
-  if (copy.files?.[0] === file) out.replaceChildren(...say(!sum ? "js.file.unreadable" : same ? "js.file.same" : "js.file.other"));
+  if (copy.files?.[0] === file) out.replaceChildren(...say(outcomeOf(sum)));
 });

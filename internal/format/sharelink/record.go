@@ -11,7 +11,12 @@ import (
 type Record struct {
 	ID   string // claim_ or assertion_, and 64 hex digits in lower case
 	Site string // the address of the link's node; "" if the ID was given by itself
+	// Query is that of the link's [Question], with its question mark, or "".
+	Query string
 }
+
+// Question returns all that the record's link asks.
+func (r Record) Question() Question { return QuestionIn(r.ID+r.Query, r.ID) }
 
 // IsClaim reports whether the record is a claim. Otherwise it is an assertion.
 func (r Record) IsClaim() bool { return strings.HasPrefix(r.ID, "claim_") }
@@ -41,7 +46,8 @@ func ParseRecord(text string) (record Record, found bool) {
 		return ParseRecord(link.Query().Get("url"))
 	}
 	site := url.URL{Scheme: link.Scheme, Host: link.Host, Path: parts[1]}
-	return Record{ID: strings.ToLower(parts[2]), Site: site.String()}, true
+	id := strings.ToLower(parts[2])
+	return Record{ID: id, Site: site.String(), Query: ParseQuestion(id, link.Query()).Query()}, true
 }
 
 // idInText matches an ID among other words, and the letters that make it too long or a file's name.

@@ -12,6 +12,7 @@ import (
 	"fmt"
 
 	"mirnode/client"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/ownmirror"
@@ -22,7 +23,10 @@ import (
 
 // Question is a reader's question about one file. It can be put to several nodes in turn.
 type Question struct {
-	Hash    string // the file's SHA-256, in lower-case hex
+	Hash string // the file's SHA-256, in lower-case hex
+	// Link is the question of the link by which the reader has named the file, or the zero value. It counts
+	// only without a Filter, and File must then be empty.
+	Link    sharelink.Question
 	File    *gather.File
 	Filter  client.Filter
 	Domains *verify.Domains // nil if no domain may be asked for its keys
@@ -47,14 +51,22 @@ func Exact(answer *client.Lookup, hash string) error {
 }
 
 // At answers a question at the node with a URL, given its answer about the hash, which has passed [Exact]. The
-// result points into that answer. The errors are those of [verify.Answer].
+// result points into that answer. The errors are those of [verify.Answer], and for a link those of the node.
 func At(ctx context.Context, node gather.Node, nodeURL string, q Question, exact *client.Lookup) (*Result, error) {
 	if q.OwnMirror || ownmirror.Is(nodeURL, exact.Coverage) {
 		q.Domains = verify.AtMirror(node)
 	}
 	r := new(Result)
-	r.Found, r.SearchErr = q.File.Ask(ctx, node, q.Hash, q.Filter)
-	r.Answer = r.Found.Weigh(exact, q.Filter)
+	if q.Link.ID != "" && q.Filter == (client.Filter{}) {
+		answer, err := answerLink(ctx, node, q.Link, exact)
+		if err != nil {
+			return r, err
+		}
+		r.Answer, r.Found.Similar = answer, *answer.Evidence.Similar
+	} else {
+		r.Found, r.SearchErr = q.File.Ask(ctx, node, q.Hash, q.Filter)
+		r.Answer = r.Found.Weigh(exact, q.Filter)
+	}
 	return r, verify.Answer(ctx, node, q.Domains, r.Answer, r.Found.Queries)
 }
 

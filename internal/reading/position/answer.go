@@ -22,6 +22,8 @@ type Evidence struct {
 	Asked  string // the domain that the reader asked about, in lower case, or ""
 	Only   string // the domain or the issuer to which the node was told to limit its answers, or ""
 	Issuer string // the ID of the issuer whose link the reader has followed, or ""
+	// NamedEnded means that this link names a statement which has been withdrawn or replaced.
+	NamedEnded bool
 }
 
 // Search says how far copies of a file were looked for.

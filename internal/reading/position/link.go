@@ -2,22 +2,18 @@ package position
 
 import (
 	"fmt"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/media/extent"
 )
 
-// A shared link names each similar file by one statement about it, as like=ID. A suffix says how well
-// the file matched, as in like=ID-part42, and a file with differences is also named as differs=ID. The
-// tracks of a recording come last (trackstext.go).
-
-// MaxLinked bounds the similar files that one link names.
-const MaxLinked = 10
+// This file writes and reads the outcome of a match in a link (sharelink.Question). The tracks of a
+// recording come last (trackstext.go).
 
 // Grounds returns the statements on which the first screen rests: those with a sentence, or else the
 // similar one because of which it does not say "nothing".
@@ -36,42 +32,30 @@ func (a *Answer) Grounds() []*Said {
 	return nil
 }
 
-// Link returns the parameters with which the page of the file gives this answer again.
-func (a *Answer) Link() url.Values {
-	query := url.Values{}
-	if a.Asked != "" {
-		query.Set("domain", a.Asked)
+// Question returns the question with which the page of the file gives this answer again.
+func (a *Answer) Question() sharelink.Question {
+	q := sharelink.Question{ID: a.Hash, Domain: a.Asked}
+	if !a.leadsWithAsked() {
+		q.Issuer = a.Evidence.Issuer
 	}
-	if a.Evidence.Issuer != "" && !a.leadsWithAsked() {
-		query.Set("issuer", a.Evidence.Issuer)
-	}
-	if (a.Search == SearchFailed && a.State == StateNone) || AwaitsSound(a) {
-		query.Set("search", string(a.Evidence.Search))
+	if a.Search == SearchFailed || AwaitsSound(a) {
+		q.Search = string(a.Evidence.Search)
 	}
 	hasCrop := slices.ContainsFunc(a.Shown, func(s *Said) bool { return s.Match == MatchCrop })
 	named := map[[2]string]bool{}
 	for _, s := range slices.Concat(a.Grounds(), a.Counted) {
-		if s.Match == MatchExact {
-			continue
-		}
 		file := [2]string{s.File, s.Assertion.Issuer.Party()}
-		if named[file] || len(named) == MaxLinked {
+		if s.Match == MatchExact || named[file] || len(named) == sharelink.MaxMatches {
 			continue
 		}
 		named[file] = true
-		id := strings.TrimPrefix(s.Assertion.ID, "assertion_")
-		query.Add("like", id+s.linkSuffix(hasCrop)+formatTracks(s.Tracks))
-		if a.Extent != extent.Whole {
-			query.Set("extent", string(a.Extent))
-		}
-		if extras := a.Extras.Names(); extras != nil {
-			query.Set("extras", strings.Join(extras, ","))
-		}
-		if s.Match == MatchDiffers {
-			query.Add("differs", id)
-		}
+		q.Matches = append(q.Matches, sharelink.Match{
+			Statement: strings.TrimPrefix(s.Assertion.ID, "assertion_"),
+			Outcome:   s.linkSuffix(hasCrop) + formatTracks(s.Tracks), Differs: s.Match == MatchDiffers,
+		})
+		q.Extent, q.Extras = string(a.Extent), strings.Join(a.Extras.Names(), ",")
 	}
-	return query
+	return q
 }
 
 // leadsWithAsked reports whether the asked domain is enough to name the speaker in the headline.
@@ -83,10 +67,10 @@ func (a *Answer) leadsWithAsked() bool {
 	return lead.OwnWord && lead.Domain == a.Asked && lead.Holder == ""
 }
 
-// LinkTo returns the parameters with which the page of an assertion's file leads with its speaker.
-func LinkTo(a *client.Assertion) url.Values {
-	alone := &client.Lookup{Assertions: []client.Assertion{*a}}
-	return Weigh(Evidence{Lookup: alone, Asked: FindingOf(a, nil).Domain, Issuer: a.Issuer.ID}).Link()
+// QuestionAbout returns the question with which the page of a file leads with the speaker of an assertion.
+func QuestionAbout(hash string, a *client.Assertion) sharelink.Question {
+	alone := &client.Lookup{ArtifactHash: hash, Assertions: []client.Assertion{*a}}
+	return Weigh(Evidence{Lookup: alone, Asked: FindingOf(a, nil).Domain, Issuer: a.Issuer.ID}).Question()
 }
 
 // linkSuffix says how well the file matched. Beside a crop, a nearly whole copy keeps its share,
@@ -111,10 +95,10 @@ func (s *Said) linkSuffix(besideCrop bool) string {
 
 var linkSuffix = lazyregexp.New(`-(?P<match>copy|related|layout|part|crop|overlap|scene|still)(?P<percent>\d{0,2})`)
 
-// NoteLinked gives a match the outcome that a link states. like is the value of that parameter, and
-// differs says whether the link also names the statement under differs.
-func NoteLinked(m *client.Match, like string, differs bool) {
-	like, m.Tracks = CutTracks(like)
+// NoteLinked gives a match the outcome that a link states.
+func NoteLinked(m *client.Match, linked sharelink.Match) {
+	like, tracks := CutTracks(linked.Outcome)
+	m.Tracks = tracks
 	if m.Tracks.Frames.Outcome != "" || m.Tracks.Sound.Outcome != "" {
 		m.Matched = client.MatchedSound // so that the signed type tells a video from sound
 	}
@@ -139,7 +123,7 @@ func NoteLinked(m *client.Match, like string, differs bool) {
 			m.Compared = client.ComparedNoDifference
 		}
 	}
-	if differs {
+	if linked.Differs {
 		m.Compared = client.ComparedDifferent
 	}
 }

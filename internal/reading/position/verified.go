@@ -18,6 +18,7 @@ const (
 	UnverifiedNoRecord Unverified = "no-record" // the node did not supply all that was signed
 	UnverifiedChanged  Unverified = "changed"   // the node's two answers differ on whether it is withdrawn
 	UnverifiedMatch    Unverified = "match"     // its codes do not match the reader's as well as the node says
+	UnverifiedLinked   Unverified = "linked"    // only a link says that its file matches the reader's
 	UnverifiedTooMany  Unverified = "too-many"  // the answer has more statements than a reader verifies
 )
 

@@ -10,7 +10,6 @@ import (
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/strictjson"
 	"mirnode/internal/format/language"
-	"mirnode/internal/format/sharelink"
 	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
@@ -62,7 +61,7 @@ func translated(l *language.Language, a *position.Answer, nodeURL, nodeName stri
 	r := Report{
 		Answer: *a, Headline: reading.Headline.String(), Coverage: CoverageOf(a),
 		Caveat: strings.TrimSpace(reading.Method + " " + reading.Caveat + " " + reading.Others),
-		Node:   nodeURL, Link: sharelink.To(ownmirror.Site(nodeURL, CoverageOf(a)), a.Hash, reading.Query()),
+		Node:   nodeURL, Link: a.Question().Link(ownmirror.Site(nodeURL, CoverageOf(a))),
 	}
 	if !l.IsEnglish() {
 		r.Language = l.Tag
@@ -75,6 +74,7 @@ func translated(l *language.Language, a *position.Answer, nodeURL, nodeName stri
 	for _, said := range slices.Concat([]words.Addition{lead}, reading.Additions, reading.Related) {
 		r.Sentences = append(r.Sentences, sentenceOf(said))
 	}
+	r.Sentences[0].Cautions = slices.Concat(reading.Prefaces(), r.Sentences[0].Cautions)
 	return r
 }
 

@@ -43,7 +43,7 @@ func parseCodeRecord(text string) (_ codeRecord, ok bool) {
 // codes checks that the records by which a similar file has matched are about that file, and notes their
 // signatures.
 func (c *check) codes(ctx context.Context, said *position.Said, f *findings) error {
-	if said.Found == nil {
+	if said.Found == nil || c.answer.Linked {
 		return nil
 	}
 	claimed := matchByCodes(said)

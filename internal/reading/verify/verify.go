@@ -96,6 +96,9 @@ func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer
 		if err != nil {
 			return err
 		}
+		if a.Linked && said.Found != nil {
+			f.lacks(position.UnverifiedLinked)
+		}
 		said.Unverified = f.gap
 		said.Verified = f.gap == ""
 		said.Contradicted = f.contradicted

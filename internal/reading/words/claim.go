@@ -1,6 +1,15 @@
 package words
 
-import "mirnode/protocol"
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"mirnode/protocol"
+)
 
 // ClaimHeadline says in English what a claim states, with the date that its signer gave: "shop.example says
 // that a transaction was completed on 3 January 2027". A type outside [protocol.CoreTypes] is quoted as it is.
@@ -35,4 +44,31 @@ func (v voice) readClaim(c *protocol.Claim) *Reading {
 		Evidence: v.text("evidence.claim", c.Host()), Facts: []Fact{{v.text("fact.subject"), c.Subject}},
 	}}
 	return r
+}
+
+// ClaimValues returns the names and values in a claim's signed metadata. A value is JSON, unless it is a
+// text. Characters that could reorder the text are replaced by escapes.
+func ClaimValues(c *protocol.Claim) (values []Fact) {
+	var members map[string]json.RawMessage
+	_ = json.Unmarshal(c.Metadata(), &members) // a claim without metadata has no values
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		var text string
+		if json.Unmarshal(members[name], &text) != nil || text == "" {
+			text = string(members[name])
+		}
+		values = append(values, Fact{Label: withEscapes(name), Value: withEscapes(text)})
+	}
+	return values
+}
+
+func withEscapes(text string) string {
+	var escaped strings.Builder
+	for _, r := range text {
+		if unicode.In(r, unicode.Bidi_Control, unicode.Cc, unicode.Zl, unicode.Zp) {
+			fmt.Fprintf(&escaped, `\u%04x`, r)
+		} else {
+			escaped.WriteRune(r)
+		}
+	}
+	return escaped.String()
 }

@@ -8,6 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/language"
+	"mirnode/internal/reading/inquiry"
 	"mirnode/internal/reading/words"
 	"mirnode/protocol"
 )
@@ -47,7 +48,7 @@ func TestEveryCoreTypeHasItsOwnHeadlineInEveryLanguage(t *testing.T) {
 	for _, l := range language.All() {
 		for _, typ := range protocol.CoreTypes() {
 			claim := claimOfType(t, typ)
-			r := words.In(l).ReadClaim(claim)
+			r, _ := words.In(l).ReadInquiry(&inquiry.Answer{Claim: &inquiry.Claim{Signed: claim}}, "")
 			inTime := r.Headline.String()
 			r.AddClaimKey(time.Time{}, &client.ClaimKey{LoggedAfterEnd: true})
 			for _, got := range []string{inTime, r.Headline.String()} {

@@ -44,6 +44,7 @@ func (v voice) readAnswer(a *position.Answer, node string) (*Reading, []Likeness
 	}
 	r.from = w
 	r.Contested = a.Dispute != "" || a.Unseen
+	w.addPrefaces(r)
 	w.addContradiction(r)
 	w.addRelated(r)
 	w.addExtras(r)

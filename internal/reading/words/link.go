@@ -8,18 +8,11 @@ import (
 
 // Query returns the query, with its "?", that makes the page of the file show this reading again. It is
 // "" if the file's hash is enough, or if the reading is nil.
-//
-// The parameter domain names the domain that the reader asked about, and issuer the speaker of the
-// statement whose link the reader has followed. The parameters like and differs name statements about
-// similar files and say how well those matched, so a link reveals no content code.
 func (r *Reading) Query() string {
 	if r == nil || r.from.Answer == nil {
 		return ""
 	}
-	if query := r.from.Link().Encode(); query != "" {
-		return "?" + query
-	}
-	return ""
+	return r.from.Question().Query()
 }
 
 // OfCopy reports whether any of the reading's sentences is about a similar file.
@@ -34,7 +27,7 @@ func isOfCopy(s *position.Said) bool { return s.Match != position.MatchExact }
 // that a file matches, the preview asks the reader to check, and has no position in its sign or colour, and no quote.
 func (r *Reading) Preview() *Reading {
 	w := r.from
-	if !r.OfCopy() || !w.Linked {
+	if r.FromLink == "" {
 		return nil
 	}
 	preview := *r
@@ -60,4 +53,19 @@ func (r *Reading) Preview() *Reading {
 		preview.Caveat += " " + w.text("caveat.unchecked.differs")
 	}
 	return &preview
+}
+
+// addPrefaces says what a reader must know about the link before the headline.
+func (w wording) addPrefaces(r *Reading) {
+	if w.Linked && r.OfCopy() {
+		r.FromLink = w.text("like.linked")
+	}
+	if w.Evidence.NamedEnded && r.State != Withdrawn {
+		r.NamedEnded = w.text("state.ended.named")
+	}
+}
+
+// Prefaces returns the sentences that stand before the headline. Whatever shows the headline shows them too.
+func (r *Reading) Prefaces() []string {
+	return slices.DeleteFunc([]string{r.FromLink, r.NamedEnded}, func(text string) bool { return text == "" })
 }

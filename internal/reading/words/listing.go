@@ -66,6 +66,7 @@ func (w wording) listAlike(r *Reading) (all []Likeness) {
 			Statement: w.statementOf(s), Hash: s.File, Weak: s.Match.Weak(), Detail: detailOf(s.Found),
 			Match: string(s.Match),
 		}
+		like.Plain = like.Statement
 		how := w.howAlike(w.Evidence.Similar, s.Found)
 		switch {
 		case s.Tracks.Frames.Outcome == client.ComparedUnknown:

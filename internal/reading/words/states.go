@@ -78,6 +78,11 @@ type Reading struct {
 
 	Publications []Likeness `json:"-"` // like Denials, for similar files that a verified domain calls its own
 
+	// FromLink says that only a link makes a match, and NamedEnded that the link's statement has ended while
+	// the headline is about another. Each is "" unless it applies; see [Reading.Prefaces].
+	FromLink   string `json:"-"`
+	NamedEnded string `json:"-"`
+
 	Quotes []Quote `json:"-"` // the words of the issuer in the headline; show them under it
 	// Related has the closest of the possibly related files, unless an older domain has a sentence.
 	Related []Addition `json:"-"`
@@ -103,11 +108,9 @@ func (v voice) newReading(state State, headline Sentence) *Reading {
 	return r
 }
 
-// Read puts a look-up into words. node is the name of the node that answered.
-func Read(l *client.Lookup, node string) *Reading { return english.read(l, node) }
-
-func (v voice) read(l *client.Lookup, node string) *Reading {
-	r, _ := v.readAnswer(position.Weigh(position.Evidence{Lookup: l, Similar: &client.Similar{}}), node)
+// Read puts a look-up into words, as it is. node is the name of the node that answered.
+func Read(l *client.Lookup, node string) *Reading {
+	r, _ := ReadSimilar(l, nil, node)
 	return r
 }
 

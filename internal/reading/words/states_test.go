@@ -10,6 +10,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/language"
+	"mirnode/internal/reading/inquiry"
+	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 	"mirnode/protocol"
 )
@@ -222,7 +224,7 @@ func TestABlockedStrangerDoesNotAnswerForTheAskedDomain(t *testing.T) {
 		"": "does not keep", "spam.test": "does not keep", "www.spam.test": "does not keep",
 		"times.test": "has no statement", "nospam.test": "has no statement",
 	} {
-		r, _ := words.ReadAsked(&l, &client.Similar{}, "node.example", asked)
+		r, _ := words.ReadAnswer(position.Weigh(position.Evidence{Lookup: &l, Asked: asked}), "node.example")
 		if !strings.Contains(r.Headline.String(), want) || r.State != words.Blocked || len(r.Cautions) != 1 {
 			t.Errorf("asked about %q: got %s with %s %s, want %q", asked, r.State, r.Headline, r.Cautions, want)
 		}
@@ -283,7 +285,7 @@ func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 	l := client.Lookup{Assertions: said("a.test ISSUED_BY, b.test DISPUTE, x DISPUTE unverified")}
 	l.Assertions[0].Issuer.Name, l.Assertions[2].Scope, l.Assertions[2].Signed.Context = "Own", "Chosen", "Chosen"
 	for site, own := range map[string]bool{"a.test": true, "www.a.test": true, "news.a.test": true, "nota.test": false, "": false} {
-		badge, _ := json.Marshal(words.In(language.English).ReadBadge(&l, "node.example", site))
+		badge, _ := json.Marshal(words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, site), "node.example"))
 		if got := string(badge); strings.Contains(got, "Chosen") || strings.Contains(got, "Own") != own {
 			t.Errorf("on %q: %s", site, got)
 		}
@@ -292,13 +294,13 @@ func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 
 func TestABadgeSpeaksForTheSitesOwnDomain(t *testing.T) {
 	l := client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY, b.test NOT_ISSUED_BY older")}
-	own := words.In(language.English).ReadBadge(&l, "node.example", "www.a.test")
+	own := words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, "www.a.test"), "node.example")
 	text, _ := json.Marshal(own)
 	if own.State != words.Theirs || strings.Contains(string(text), "b.test") || !strings.Contains(own.Others, "have also made statements") {
 		t.Errorf("on its own site: %s", text)
 	}
 	const both = "b.test says this file is not theirs|a.test says this file is theirs"
-	if got := sentences(words.In(language.English).ReadBadge(&l, "node.example", "blog.test")); got != both {
+	if got := sentences(words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, "blog.test"), "node.example")); got != both {
 		t.Errorf("on another site: got %q, want %q", got, both)
 	}
 }

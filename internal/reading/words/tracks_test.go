@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 )
@@ -131,7 +132,7 @@ func TestAnInconclusiveVideoIsNotCalledTooSmall(t *testing.T) {
 
 func linkedEvidence(assertions []client.Assertion, like string, differs bool) position.Evidence {
 	m := client.Match{ArtifactHash: "1", Assertions: assertions}
-	position.NoteLinked(&m, like, differs)
+	position.NoteLinked(&m, sharelink.Match{Outcome: like, Differs: differs})
 	return position.Evidence{Lookup: &client.Lookup{}, Similar: &client.Similar{Matches: []client.Match{m}}}
 }
 
@@ -141,7 +142,7 @@ func TestALinkRepeatsWhatWasComparedOfARecording(t *testing.T) {
 			continue
 		}
 		e := recordingEvidence(r.compared, "NOT_ISSUED_BY")
-		link := position.Weigh(e).Link()
+		link := position.Weigh(e).Question().Values()
 		got := readEvidence(linkedEvidence(e.Similar.All()[0].Assertions, link.Get("like"), link.Has("differs")))
 		want := readEvidence(e)
 		got.Others, want.Others = "", "" // a link's page does not explain a weak match

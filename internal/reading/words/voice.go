@@ -7,8 +7,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/language"
+	"mirnode/internal/reading/inquiry"
 	"mirnode/internal/reading/position"
-	"mirnode/protocol"
 )
 
 //go:embed en/*.json
@@ -106,21 +106,27 @@ func (t Translator) With(prefixes ...string) map[string]string {
 // OutOfDate returns the warning that [Coverage] gives if the node itself is out of date, and otherwise "".
 func (t Translator) OutOfDate(c *client.Coverage) string { return t.voice.outOfDate(c) }
 
-// Read is [Read] in the translator's language.
-func (t Translator) Read(l *client.Lookup, node string) *Reading { return t.voice.read(l, node) }
-
 // ReadAnswer is [ReadAnswer] in the translator's language.
 func (t Translator) ReadAnswer(a *position.Answer, node string) (*Reading, []Likeness) {
 	return t.voice.readAnswer(a, node)
 }
 
-// ReadBadge is Read for a badge on the site with this host name, which is "" if it is not known. A
-// stranger must not be able to write on a newsroom's site. So if the site's own domain has a position,
-// the badge speaks for that domain alone, and only mentions that others have objected. Otherwise it
-// has no issuer's name, and quotes only issuers with a checked domain that are not suspended.
-func (t Translator) ReadBadge(l *client.Lookup, node, site string) *Reading {
-	return t.voice.readBadge(l, node, site)
+// ReadBadge puts the answer for a badge into words. One that speaks for the site's own domain only
+// mentions that others have objected. Any other has no issuer's name, and quotes only issuers with a
+// checked domain that are not suspended.
+func (t Translator) ReadBadge(badge inquiry.Badge, node string) *Reading {
+	return t.voice.readBadge(badge, node)
 }
 
-// ReadClaim is [ReadClaim] in the translator's language.
-func (t Translator) ReadClaim(c *protocol.Claim) *Reading { return t.voice.readClaim(c) }
+// ReadInquiry puts the answer about a file or a claim into words, like [ReadAnswer].
+func (t Translator) ReadInquiry(a *inquiry.Answer, node string) (*Reading, []Likeness) {
+	if a.Claim == nil {
+		return t.voice.readAnswer(a.File, node)
+	}
+	r := t.voice.readClaim(a.Claim.Signed)
+	r.AddClaimKey(a.Claim.LoggedAt, &a.Claim.Key)
+	if warning := t.voice.outOfDate(a.Coverage); warning != "" {
+		r.Cautions = append(r.Cautions, Sentence{{Text: warning}})
+	}
+	return r, nil
+}

@@ -139,7 +139,7 @@ test("a node that is out of date says so if it lacks a record", async () => {
   const unknown = sha256("unknown");
   for (const path of [`/a/claim_${unknown}`, `/a/assertion_${unknown}`, `/?q=${unknown.slice(0, 40)}`]) {
     const answer = await fetch(nodes["a node that is out of date"].url + path, { headers: { Accept: "text/html" } });
-    assert.match(await answer.text(), /class="caution outdated">[^<]*so it may have missed/, path);
+    assert.match(await answer.text(), /class="caution( outdated)?">[^<]*so it may have missed/, path);
   }
   for (const text of [`claim_${unknown}`, `assertion_${unknown}`]) {
     const answer = await askInPipe(nodes["a node that is out of date"].url, { text });

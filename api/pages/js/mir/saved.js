@@ -16,6 +16,8 @@ export const MAX_SAVED_BYTES = 8_388_608; // 8 MiB
 const MAX_SAVED = 50; // assertions
 const MAX_LEVELS = 64;
 
+const QUESTION = /^(claim_|assertion_)?[0-9a-f]{64}(\?[\w%&=~.-]*)?$/;
+
 const LT = "<";
 
 /** @type {Record<string, string>} */
@@ -57,6 +59,8 @@ export function savedKeys(page) {
  * `shown`, which is what the saving node said about it. That part is not proved. Its `notRevokedAt` is a
  * Date at which its home's log is proved to have had no revocation of it, or null. Its `decided` says which domain
  * it speaks for and whether it is withdrawn, by the keys that the issuer's domain publishes; null if that is not known.
+ * `question` is what follows /a/ in the link whose answer was saved, or "". It is not proved, and it can name a copy
+ * of the file that the assertions are about.
  * @param {string} page @param {import("./receipt.js").Trust} trust
  */
 export async function verifySaved(page, trust) {
@@ -75,7 +79,7 @@ export async function verifySaved(page, trust) {
   }
   const claim = saved.claim ? await verifySavedClaim(saved.claim, trust) : null;
   need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
-  return { assertions, claim };
+  return { assertions, claim, question: QUESTION.test(saved.question) ? String(saved.question) : "" };
 }
 
 /**

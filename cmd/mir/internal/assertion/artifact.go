@@ -30,10 +30,11 @@ import (
 
 // artifact is a file that an assertion is about. The file itself never leaves the machine.
 type artifact struct {
-	path   string // as it was named; "-" is standard input
-	hash   string // SHA-256, in lower-case hex
-	remote bool   // only the hash is known
-	node   string // URL of the node in the look-up link that named the file; "" if no link did
+	path   string             // as it was named; "-" is standard input
+	hash   string             // SHA-256, in lower-case hex
+	remote bool               // only the hash is known
+	node   string             // URL of the node in the look-up link that named the file; "" if no link did
+	link   sharelink.Question // what that link asks; it has no ID if the file's hash is all
 	size   uint64
 	mime   string // type/subtype
 

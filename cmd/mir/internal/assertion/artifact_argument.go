@@ -18,9 +18,12 @@ import (
 )
 
 // argumentArtifact reads what an argument names: a file, "-" for standard input, or a remote file
-// by its SHA-256, which is given as a tool prints it or in a look-up link. A file whose name looks
-// like a hash is given as ./NAME.
+// by its SHA-256, which is given as a tool prints it or in a look-up link. A file that exists is always
+// read, because anybody can name a forgery after the genuine file's hash.
 func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
+	if info, err := os.Stat(arg); err == nil && !info.IsDir() {
+		return readArtifact(cmd, arg)
+	}
 	text := strings.TrimSpace(arg)
 	if hash, ok := hashArgument(text); ok {
 		return remoteArtifact(hash), nil
@@ -50,7 +53,7 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 		hash = cmp.Or(hash, besideID) // findDigest passes over a long text
 	}
 	if hash != "" {
-		return remoteArtifact(hash), nil
+		return artifactIn(text, hash)
 	}
 	if strings.HasPrefix(text, "claim_") || strings.HasPrefix(text, "assertion_") {
 		return nil, cli.WithHint(fmt.Sprintf("%q is not a file or its SHA-256", text),
@@ -88,6 +91,19 @@ func remoteArtifact(hash string) *artifact {
 	return a
 }
 
+// artifactIn is remoteArtifact for a hash in a text. It keeps the question of any link to that hash.
+func artifactIn(text, hash string) (*artifact, error) {
+	a := remoteArtifact(hash)
+	q := sharelink.QuestionIn(text, hash)
+	if q.Query() != "" {
+		a.link = q
+	}
+	if err := q.Check(); err != nil {
+		return nil, cli.WithHint(err.Error(), "Ask for the link again, or look up the file itself.")
+	}
+	return a, nil
+}
+
 // sharePath is that of a file's page or proof, also at the end of a sentence.
 var sharePath = lazyregexp.New(`^(.*)/(?:a|proof)/([0-9a-fA-F]{64})\b`)
 
@@ -109,7 +125,10 @@ func linkedArtifact(text string) (*artifact, error) {
 		return nil, cli.WithHint(fmt.Sprintf("the link %s contains no SHA-256", text),
 			"A link to a file or a record ends in 64 hex digits. To look up a file on the web, download it first.")
 	}
-	a := remoteArtifact(hash)
+	a, err := artifactIn(text, hash)
+	if err != nil {
+		return nil, err
+	}
 	node := &url.URL{Scheme: link.Scheme, Host: link.Host}
 	for _, path := range []string{"/assertions/lookup", "/assertions"} {
 		if prefix, ok := strings.CutSuffix(strings.TrimRight(link.Path, "/"), path); ok {

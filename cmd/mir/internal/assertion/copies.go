@@ -17,6 +17,7 @@ import (
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/report"
+	"mirnode/internal/reading/verify"
 	"mirnode/internal/reading/words"
 )
 
@@ -44,6 +45,13 @@ func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 		cli.Note(cmd, "%s has no content code, so only exact copies of it are found: %v.", a.path, file.Unreadable)
 	}
 	return file
+}
+
+// question returns what a node is asked about the file. domains may be nil.
+func (a *artifact) question(cmd *cobra.Command, domains *verify.Domains) check.Question {
+	return check.Question{
+		Hash: a.hash, Link: a.link, File: a.searchable(cmd), Domains: domains, OwnMirror: cli.HasOwnMirror(cmd),
+	}
 }
 
 // askBest answers a question at the best of the named nodes. batched is the only node's answer about the hash

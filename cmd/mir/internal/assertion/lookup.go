@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -36,8 +35,8 @@ func NewLookupCommand() *cobra.Command {
 			"this machine. Several files are looked up in one request if an API key of this node is set up here.\n\n" +
 			"Instead of a file, you can give its SHA-256: by itself, as sha256:…, or as a tool printed it\n" +
 			"(sha256sum, openssl, certutil, Get-FileHash, …), as an argument or on standard input. You can also\n" +
-			"give a look-up link. Its hash is looked up at the link's node, unless you name a node or your\n" +
-			"own mirror.\n\n" +
+			"give a look-up link. It gets the answer of its page, from the link's node unless you name a\n" +
+			"node or your own mirror.\n\n" +
 			"For a picture or a video, content codes are sent too. They find similar files, even if the copy is\n" +
 			"cropped, mirrored or an excerpt. Codes of its sound are sent only with --search-sound.\n\n" +
 			"If --node names several nodes, the fastest one is asked. Another one is asked if that node is down,\n" +
@@ -88,8 +87,8 @@ func NewLookupCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if q.remote && strings.Contains(arg, "like=") {
-					cli.Note(cmd, "This link is about a copy, and a hash finds no similar files. Look up the file itself.")
+				if len(q.link.Matches) > 0 && (prove || filter != client.Filter{}) {
+					cli.Note(cmd, "This link also names similar files, which a filter or a proof leaves out.")
 				}
 				questions = append(questions, q)
 			}
@@ -178,9 +177,8 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		if len(batch) > 0 {
 			batched, batch = &batch[0], batch[1:]
 		}
-		question := check.Question{
-			Hash: q.hash, File: q.searchable(cmd), Filter: filter, Domains: domains, OwnMirror: cli.HasOwnMirror(cmd),
-		}
+		question := q.question(cmd, domains)
+		question.Filter = filter
 		answer, failed := askBest(cmd, node, q, question, batched)
 		if failed != nil && cli.WantsJSON(cmd) {
 			return failed

@@ -3,6 +3,7 @@ package assertion
 import (
 	"cmp"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -33,15 +34,16 @@ func namesIn(arg string) []string {
 	if file, err := linkedArtifact(strings.TrimSpace(arg)); err == nil {
 		return []string{file.hash}
 	}
-	hash, _ := findDigest([]byte(arg))
 	besideID, _ := sharelink.HashBesideID(arg)
-	if hash != "" || besideID != "" || cli.IsFile(arg) || sharelink.EndsLikeFileName(arg) {
+	if besideID != "" || cli.IsFile(arg) || sharelink.EndsLikeFileName(arg) {
 		return []string{arg}
 	}
-	if records := sharelink.FindRecords(arg); records != nil {
-		return records
+	records := sharelink.FindRecords(arg)
+	isLink := func(name string) bool { return strings.Contains(name, "://") }
+	if hash, _ := findDigest([]byte(arg)); records == nil || (hash != "" && !slices.ContainsFunc(records, isLink)) {
+		return []string{arg}
 	}
-	return []string{arg}
+	return records // digits beside a record's link may be a pseudonym
 }
 
 // refuseFlagsForFiles returns an error if the command has a flag that means nothing for a single record.
@@ -70,11 +72,12 @@ func lookUpRecords(cmd *cobra.Command, records []sharelink.Record) error {
 		if record.IsClaim() {
 			return checker.claims.Show(record)
 		}
-		return checker.showAssertion(record.ID)
+		return checker.showAssertion(record.Question())
 	})
 }
 
-func (c *signedChecker) showAssertion(id string) error {
+func (c *signedChecker) showAssertion(link sharelink.Question) error {
+	id := link.ID
 	proven, _, err := askAssertion(c.node, id)
 	if err != nil {
 		if cli.FaultOf(err).Refusal != nil {
@@ -94,7 +97,7 @@ func (c *signedChecker) showAssertion(id string) error {
 	if isShort {
 		report = report.shortened()
 	}
-	if err := c.leadWithToday(report); err != nil {
+	if err := c.leadWithToday(report, link); err != nil {
 		return err
 	}
 	err = cli.Finish(c.cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, id) })
@@ -108,7 +111,7 @@ func (c *signedChecker) showAssertion(id string) error {
 
 // leadWithToday gives the answer about a statement's file first, because the verdict on its signatures stays ACCEPT
 // whatever has happened since. A statement that has not verified could name any file.
-func (c *signedChecker) leadWithToday(report *assertionReport) error {
+func (c *signedChecker) leadWithToday(report *assertionReport, link sharelink.Question) error {
 	if cli.WantsJSON(c.cmd) || !report.genuine || report.Revoked == nil {
 		return nil
 	}
@@ -117,7 +120,7 @@ func (c *signedChecker) leadWithToday(report *assertionReport) error {
 	if *report.Revoked {
 		page.Sentence(cli.Span{Text: "This statement has been withdrawn or replaced.", Painted: page.Red})
 	}
-	file := c.askToday(report.Artifact)
+	file := c.askToday(report.Artifact, link)
 	if file.answer == nil {
 		return page.Print()
 	}

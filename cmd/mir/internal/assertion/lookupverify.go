@@ -22,6 +22,7 @@ var unverifiedReasons = map[position.Unverified]string{
 	position.UnverifiedNoRecord: "the node did not supply all that was signed",
 	position.UnverifiedChanged:  "the node's answers differ on whether it is withdrawn",
 	position.UnverifiedMatch:    "its signed codes do not match your file as well as the node says",
+	position.UnverifiedLinked:   "only the link says that its file matches",
 	position.UnverifiedTooMany:  "the answer has too many statements",
 }
 
@@ -87,7 +88,9 @@ func (l *lookup) describeVerification(page *cli.Page) {
 		if v := said.Assertion.Issuer.Verification; v != nil && v.ByNamedNodes {
 			text += " The mirror cannot see that domain, and relies on its named nodes for the key."
 		}
-		if !said.Verified {
+		if said.Unverified == position.UnverifiedLinked {
+			text += " The match is not verified."
+		} else if !said.Verified {
 			text = "Not verified on this machine: a statement in the name of " + speaker +
 				" is only the node's word, because " + whyUnverified(said) + "."
 		}

@@ -8,7 +8,6 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
-	"mirnode/internal/format/sharelink"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/reading/position"
@@ -59,7 +58,7 @@ func (p printer) file(l *lookup, node string, q *artifact) error {
 		l.describeLeftOut(page)
 	}
 	if l.site != "" {
-		page.Add("share", sharelink.To(ownmirror.Site(l.site, l.Coverage), q.hash, reading.Query()))
+		page.Add("share", answer.Question().Link(ownmirror.Site(l.site, l.Coverage)))
 	}
 	if !p.short {
 		l.describeHowWeKnow(page, node, q, reading, alike)
@@ -119,6 +118,9 @@ func (l *lookup) isOneStatement(r *words.Reading) bool {
 
 // describeReading writes each leading sentence with its cautions and its issuer's words, and the caveat.
 func describeReading(page *cli.Page, r *words.Reading) {
+	for _, preface := range r.Prefaces() {
+		page.Sentence(cli.Trusted(preface))
+	}
 	lead := words.Addition{Says: r.Headline, Cautions: r.Cautions, Quotes: r.Quotes}
 	for i, said := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
 		says := issuer.Spans(page, said.Says)

@@ -2,111 +2,20 @@ package assertion
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/assertions/proof"
-	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/base/atomicfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
 
 const flagSavedKeys = "saved-keys"
-
-// NewProofCommand returns `mir proof`.
-func NewProofCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "proof (FILE | SHA-256 | LINK | ASSERTION-ID | CLAIM-ID)",
-		Short: "Save what is on record as one HTML file that verifies itself offline",
-		Long: "Saves the assertions about a file, one of them, or a claim, with keys, receipts and cosignatures,\n" +
-			"and prints the name of the new file. Any browser opens it. `mir assertion verify FILE.html` checks\n" +
-			"it independently.\n\n" +
-			"Exit code 0: saved. 1: nothing is on record, which is not evidence of anything. 3: the node does not\n" +
-			"answer.",
-		Example: "  mir proof photo.jpg --out photo-proof.html",
-		Args:    cobra.ExactArgs(1),
-		RunE:    saveProof,
-	}
-	addReadFlags(cmd)
-	cmd.Flags().String("out", "", "new file to write; - is standard output (default: mir-proof-….html)")
-	return cmd
-}
-
-func saveProof(cmd *cobra.Command, args []string) (err error) {
-	about := new(artifact)
-	if records, _ := recordArguments(args); records != nil { // one argument cannot be a mixture
-		about.hash, about.node = records[0].ID, records[0].Site
-	} else if about, err = lookupArtifact(cmd, args[0]); err != nil {
-		return err
-	}
-	path := cmp.Or(cli.Flag(cmd, "out"), "mir-proof-"+about.hash[len(about.hash)-64:][:12]+".html")
-	if path != cli.StdinName && cli.Exists(path) {
-		return cli.WithHint(path+" already exists and will not be overwritten", "Name another file with --out.")
-	}
-	node, err := lookupClient(cmd, []*artifact{about})
-	if err != nil {
-		return err
-	}
-	_, page, err := askProof(node, about.hash)
-	if err != nil {
-		return err
-	}
-	if path == cli.StdinName {
-		_, err = cmd.OutOrStdout().Write(page)
-		return err
-	}
-	if err := atomicfile.WriteFile(path, page, 0o644); err != nil {
-		return fmt.Errorf("--out %s: %w", path, cmp.Or(errors.Unwrap(err), err))
-	}
-	if cli.WantsJSON(cmd) {
-		return cli.PrintJSON(cmd, map[string]string{"file": path})
-	}
-	return cli.Print(cmd, "%s\n", path)
-}
-
-// askProof gets the proof about a file's hash, or about the ID of a claim or an assertion, and its page.
-func askProof(node *cli.Client, id string) (saved *proof.Saved, page []byte, _ error) {
-	answer, err := node.Ask(http.MethodGet, "/proof/"+id, "", nil)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := answer.Err(); err != nil {
-		return nil, nil, err
-	}
-	if saved, err = proof.ReadSaved(string(answer.Body)); err != nil {
-		return nil, nil, cli.WrongAnswer("it is not a proof")
-	}
-	if !isAbout(saved, id) {
-		return nil, nil, cli.WrongAnswer("it is not a proof about %s", id)
-	}
-	return saved, answer.Body, nil
-}
-
-// isAbout reports whether a proof has a signed record with this ID, or about the file with this hash.
-func isAbout(saved *proof.Saved, id string) bool {
-	if saved.Claim != nil {
-		claim, err := protocol.ParseClaim([]byte(saved.Claim.Record))
-		return err == nil && strings.EqualFold(claim.ID(), id)
-	}
-	return slices.ContainsFunc(saved.Assertions, func(raw json.RawMessage) bool {
-		var proven client.ProvenAssertion
-		_ = json.Unmarshal(raw, &proven) // a malformed proof has no record
-		record, err := protocol.ParseAssertion([]byte(proven.Proof.Record))
-		if err != nil {
-			return false
-		}
-		return strings.EqualFold(record.ID(), id) || strings.EqualFold(fmt.Sprintf("%x", record.Payload.Artifact), id)
-	})
-}
 
 // verifySaved verifies a saved proof. It prints a report for each record, or that of the first that fails.
 func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys proof.DomainKeys, hash string) error {
@@ -126,7 +35,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	}
 	if first := reports[0]; first.genuine && first.payload != nil && !cli.WantsJSON(cmd) {
 		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
-			"mir lookup %s", lookupArgument(cmd, first.Artifact))
+			"mir lookup %s", lookupArgument(cmd, name, first))
 	}
 	if end == nil {
 		return nil
@@ -164,7 +73,7 @@ func checkSaved(
 	}
 	o.Indexes, o.Evidence = saved.Indexes, append([]string{}, saved.Evidence...) // not nil, even if it is empty
 	for _, answer := range saved.Assertions {
-		r, end := verifyAssertion(answer, o, hash)
+		r, end := verifyAssertion(answer, o, "")
 		if end == nil && r.outdated {
 			r = withLaterRecords(cmd, r, answer, o)
 		}
@@ -186,6 +95,13 @@ func checkSaved(
 			return fail(r, end)
 		}
 	}
+	addUnproved(saved, reports)
+	if hash != "" {
+		var mismatch *assertionReport
+		if reports, mismatch = onlyAbout(hash, reports); mismatch != nil {
+			return fail(mismatch.conclude(otherFile(hash)))
+		}
+	}
 	for _, r := range reports {
 		r.Open = append(r.Open, open...)
 		r.genuine = true
@@ -194,12 +110,15 @@ func checkSaved(
 	return reports, end
 }
 
-// lookupArgument returns what the user should look up next. It prefers the file of --file to its hash,
-// because only the file finds statements about the original of a copy.
-func lookupArgument(cmd *cobra.Command, hash string) string {
+// lookupArgument returns what the user should look up after the proof with a name. It prefers the file of
+// --file, and then a proof that names similar files, because a hash finds none.
+func lookupArgument(cmd *cobra.Command, name string, r *assertionReport) string {
 	file := cli.Flag(cmd, "file")
+	if file == "" && len(r.question.Matches) > 0 {
+		file = name
+	}
 	if file == "" || file == cli.StdinName {
-		return hash
+		return r.Artifact
 	}
 	return cli.Printable(cli.ShellQuote(file))
 }

@@ -7,6 +7,7 @@ import (
 
 	"mirnode/assertions/proof"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/sharelink"
 )
 
 // A saved proof cannot have the records by which later keys vouch for its key, and DNS shows only
@@ -68,6 +69,6 @@ func currentProof(cmd *cobra.Command, id string) (*proof.Saved, error) {
 	if err != nil {
 		return nil, err
 	}
-	saved, _, err := askProof(node, id)
+	saved, _, err := askProof(node, sharelink.Question{ID: id})
 	return saved, err
 }

@@ -69,7 +69,7 @@ func (signer *assertionSigner) artifacts(files []string) ([]*artifact, error) {
 			return nil, cli.WithHint(fmt.Sprintf("--hash %q is not a SHA-256", signer.flags.hash),
 				"It has 64 hex digits; `mir hash FILE` prints it.")
 		}
-		files = []string{hash}
+		files = []string{"sha256:" + hash} // a file may have the bare hash as its name
 	}
 	var list []*artifact
 	for _, file := range files {

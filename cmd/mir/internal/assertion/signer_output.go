@@ -60,8 +60,7 @@ func (signer *assertionSigner) printCreated(
 	page.Add("id", p.ID())
 	page.Add("link", created.Lookup)
 	if site, found := sharelink.SiteOf(created.Lookup); found {
-		speaker := "?" + position.LinkTo(&created.Assertion).Encode()
-		page.Add("share", sharelink.To(site, hex.EncodeToString(p.Artifact[:]), speaker))
+		page.Add("share", position.QuestionAbout(hex.EncodeToString(p.Artifact[:]), &created.Assertion).Link(site))
 	}
 	page.Add("receipt", kept)
 	if created.Duplicate {

@@ -3,9 +3,9 @@ package assertion
 import (
 	"slices"
 
-	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/reading/check"
+	"mirnode/internal/format/sharelink"
+	"mirnode/internal/reading/position"
 )
 
 // A saved proof shows what was said when it was saved. This file asks the node what it knows today.
@@ -23,10 +23,10 @@ func (c *signedChecker) addToday(s *signedFile) {
 		if !report.genuine || report.payload == nil {
 			continue
 		}
-		at := slices.IndexFunc(s.today, func(f provedFile) bool { return f.hash == report.Artifact })
+		at := slices.IndexFunc(s.today, func(f provedFile) bool { return f.hash == report.askedFile })
 		if at < 0 {
 			at = len(s.today)
-			s.today = append(s.today, c.askToday(report.Artifact))
+			s.today = append(s.today, c.askToday(report.askedFile, report.question))
 			if answer := s.today[at].answer; answer != nil {
 				s.Today = append(s.Today, answer.raw)
 			}
@@ -43,15 +43,14 @@ func (c *signedChecker) addToday(s *signedFile) {
 	}
 }
 
-// askToday looks up a file without the command's filter, which could hide a withdrawal.
-func (c *signedChecker) askToday(hash string) provedFile {
+// askToday asks a question about the file with a hash. It leaves out the command's filter, which could hide
+// a withdrawal.
+func (c *signedChecker) askToday(hash string, link sharelink.Question) provedFile {
 	file := provedFile{artifact: remoteArtifact(hash)}
+	file.link = link
 	domains, err := keyLookup(c.cmd)
 	if err == nil {
-		question := check.Question{
-			Hash: hash, File: file.searchable(c.cmd), Domains: domains, OwnMirror: cli.HasOwnMirror(c.cmd),
-		}
-		file.answer, err = askBest(c.cmd, c.node, file.artifact, question, nil)
+		file.answer, err = askBest(c.cmd, c.node, file.artifact, file.question(c.cmd, domains), nil)
 	}
 	if err != nil {
 		cli.Note(c.cmd, "warning: %s", cli.FaultOf(err).Message)
@@ -65,11 +64,12 @@ func (f *provedFile) cautionAbout(id string) string {
 	if f.answer == nil {
 		return "No node has said whether a statement in this proof has been withdrawn."
 	}
-	at := slices.IndexFunc(f.answer.Assertions, func(a client.Assertion) bool { return a.ID == id })
+	listed := f.answer.answer().Listed
+	at := slices.IndexFunc(listed, func(said *position.Said) bool { return said.Assertion.ID == id })
 	switch {
 	case at < 0:
 		return f.answer.host + " does not list a statement in this proof, so it may have been withdrawn."
-	case f.answer.Assertions[at].Revoked:
+	case listed[at].Assertion.Revoked:
 		return f.answer.host + " says that a statement in this proof has been withdrawn or replaced."
 	}
 	return ""

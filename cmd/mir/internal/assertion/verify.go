@@ -169,6 +169,11 @@ type assertionReport struct {
 	payload  *protocol.AssertionPayload
 	says     words.Sentence
 	cautions []words.Sentence
+
+	// question is what a node is asked about a statement of a saved proof, and askedFile the hash of that
+	// question's file.
+	question  sharelink.Question
+	askedFile string
 }
 
 // verifyAssertion verifies an answer. If hash is not "", the assertion must be about the file with
@@ -205,12 +210,15 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 			r.Successor = v.Successor.ID()
 		}
 		if hash != "" && hash != r.Artifact {
-			err = &cli.Rejection{
-				Message: "the answer is valid, but it is not about this file, whose SHA-256 is " + hash,
-			}
+			err = otherFile(hash)
 		}
 	}
 	return r.conclude(err)
+}
+
+// otherFile rejects a valid answer for the file with a hash.
+func otherFile(hash string) *cli.Rejection {
+	return &cli.Rejection{Message: "the answer is valid, but it is not about this file, whose SHA-256 is " + hash}
 }
 
 // introduce says who signed, by the issuer's newest record, and adds the pages' cautions.
@@ -269,7 +277,9 @@ func (r *assertionReport) shortened() *assertionReport {
 // page returns the report as text.
 func (r *assertionReport) page(out io.Writer, name string) *cli.Page {
 	page := r.Verdict.Page(out, name)
-	if r.payload != nil {
+	if r.payload == nil {
+		issuer.AddCautions(page, r.cautions)
+	} else {
 		page.Add("type", r.Type)
 		page.Fact("says", issuer.Spans(page, r.says)...)
 		issuer.AddCautions(page, r.cautions)

@@ -108,7 +108,7 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 		page.Add("claim", k.ClaimID)
 	}
 	if k.Record == recordLogged {
-		page.Add("share", sharelink.To(k.site, k.ClaimID, ""))
+		page.Add("share", sharelink.To(k.site, k.ClaimID))
 	}
 	return page
 }

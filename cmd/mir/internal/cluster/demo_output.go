@@ -67,9 +67,9 @@ func (d *demo) invite(page string) {
 func (d *demo) listAddresses() {
 	d.print("\n" + d.paint.Bold("In a browser:"))
 	d.line("look up", d.readerNode().URL+"/")
-	d.line("the denial", sharelink.To(d.node.URL, fmt.Sprintf("%x", d.fake.hash), ""))
+	d.line("the denial", sharelink.To(d.node.URL, fmt.Sprintf("%x", d.fake.hash)))
 	d.line("its badge", fmt.Sprintf("%s/badge?hash=%x", d.node.URL, d.fake.hash))
-	d.line("the claim", sharelink.To(d.node.URL, d.claim.ID(), ""))
+	d.line("the claim", sharelink.To(d.node.URL, d.claim.ID()))
 	d.line("status", d.node.URL+"/status")
 	d.line("the API", d.node.URL+"/docs")
 	d.line("sign", d.node.AccountsURL+"/portal")

@@ -121,11 +121,11 @@ func (g *gathering) hasRemovedKey(ctx context.Context, claim *protocol.Claim) bo
 // ErrNothingToProve means that there is no assertion to put into a proof. Only the look-up knows why.
 var ErrNothingToProve = errors.New("there is no statement to prove")
 
-// ProveAssertions returns the proof of as many of the assertions as fit into one, and those
-// assertions. It leaves out what cannot be proved, so that one issuer cannot spoil the proof of all.
+// ProveAssertions returns the proof of as many of the assertions as fit into one, and their
+// IDs. It leaves out what cannot be proved, so that one issuer cannot spoil the proof of all.
 func (p *Prover) ProveAssertions(
 	ctx context.Context, asker netip.Addr, ids []string,
-) (_ *proof.Saved, proved []client.Assertion, _ error) {
+) (_ *proof.Saved, proved []string, _ error) {
 	g := p.begin(asker)
 	var firstFault error
 	size := 0
@@ -140,7 +140,7 @@ func (p *Prover) ProveAssertions(
 			continue
 		}
 		size += g.addEvidence(ctx, answer) + g.addIndex(ctx, &assertion, answer)
-		proved = append(proved, assertion)
+		proved = append(proved, id)
 		g.saved.Assertions = append(g.saved.Assertions, answer)
 	}
 	if len(proved) == 0 {

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/language"
+	"mirnode/internal/reading/inquiry"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/words"
 	"mirnode/internal/testkit/testtier"
@@ -166,7 +167,7 @@ func (p *play) checkPages() {
 
 	l, err := p.live.service.Lookup(p.t.Context(), picture, client.Filter{}, "")
 	must(p.t, err)
-	badge := words.In(language.English).ReadBadge(l, "mirror.test", herald)
+	badge := words.In(language.English).ReadBadge(new(inquiry.Node).Badge(l, herald), "mirror.test")
 	text, err := json.Marshal(badge)
 	must(p.t, err)
 	if badge.Headline.String() != p.wanted[picture] || strings.Contains(string(text), "stranger") {

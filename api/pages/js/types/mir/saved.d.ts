@@ -10,6 +10,8 @@ export declare function savedKeys(page: string): import("./receipt.js").Trust;
  * `shown`, which is what the saving node said about it. That part is not proved. Its `notRevokedAt` is a
  * Date at which its home's log is proved to have had no revocation of it, or null. Its `decided` says which domain
  * it speaks for and whether it is withdrawn, by the keys that the issuer's domain publishes; null if that is not known.
+ * `question` is what follows /a/ in the link whose answer was saved, or "". It is not proved, and it can name a copy
+ * of the file that the assertions are about.
  * @param {string} page @param {import("./receipt.js").Trust} trust
  */
 export declare function verifySaved(page: string, trust: import("./receipt.js").Trust): Promise<{
@@ -92,4 +94,5 @@ export declare function verifySaved(page: string, trust: import("./receipt.js").
             keyEnded?: import("./keyend.js").Cause | undefined;
         } | null;
     } | null;
+    question: string;
 }>;

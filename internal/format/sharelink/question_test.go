@@ -1,0 +1,77 @@
+package sharelink_test
+
+import (
+	"errors"
+	"net/url"
+	"reflect"
+	"strings"
+	"testing"
+
+	"mirnode/internal/format/sharelink"
+)
+
+var wholeQuestion = sharelink.Question{
+	ID: strings.Repeat("a", 64), Domain: "news.test", Issuer: "issuer_" + strings.Repeat("1", 32), Search: "failed",
+	Extent: "first-frame", Extras: "hidden,subtitles",
+	Matches: []sharelink.Match{
+		{Statement: strings.Repeat("b", 64), Outcome: "-copy~sound_different_share91_57to66", Differs: true},
+		{Statement: strings.Repeat("c", 64)},
+	},
+}
+
+func TestALinkKeepsItsWholeQuestionHoweverItIsPassedOn(t *testing.T) {
+	link := wholeQuestion.Link("https://node.test")
+	inLike := strings.Index(link, "like=") + 20
+	for way, text := range map[string]string{
+		"by itself":                      link,
+		"in a sentence":                  "Have you seen (" + link + "). It is odd?",
+		"with a network's parameter":     link + "&fbclid=IwAR0",
+		"with a fragment":                link + "#compare-copy",
+		"in capitals":                    strings.ToUpper(link),
+		"escaped for HTML":               strings.ReplaceAll(link, "&", "&amp;"),
+		"wrapped by a mail program":      "https://mail.test/?url=" + url.QueryEscape(link) + "&data=05",
+		"broken within its hash":         link[:40] + "\n" + link[40:],
+		"broken within a statement":      link[:inLike] + "\n" + link[inLike:],
+		"as for a video's description":   "https://node.test/assertions?hash=" + strings.Replace(wholeQuestion.String(), "?", "&", 1),
+		"after the hash on another line": wholeQuestion.ID + "\n" + link,
+	} {
+		if got := sharelink.QuestionIn(text, wholeQuestion.ID); !reflect.DeepEqual(got, wholeQuestion) {
+			t.Errorf("%s, the question is %s, want %s", way, got, wholeQuestion)
+		}
+	}
+	if got, ok := sharelink.QuestionOf(wholeQuestion.String()); !ok || !reflect.DeepEqual(got, wholeQuestion) {
+		t.Errorf("QuestionOf() = %s, %v, want %s", got, ok, wholeQuestion)
+	}
+}
+
+func TestAQuestionNeverLosesAMatchSilently(t *testing.T) {
+	var many []string
+	for digit := range sharelink.MaxMatches + 1 {
+		many = append(many, strings.Repeat("0123456789ab"[digit:digit+1], 64))
+	}
+	for _, c := range []struct {
+		likes []string
+		want  error
+	}{
+		{many[:sharelink.MaxMatches], nil},
+		{many, sharelink.ErrTooMany},
+		{[]string{many[0][:40]}, sharelink.ErrCutOff},
+		{[]string{many[0] + "0"}, sharelink.ErrCutOff},
+		{[]string{""}, sharelink.ErrCutOff},
+	} {
+		if err := sharelink.ParseQuestion(wholeQuestion.ID, url.Values{"like": c.likes}).Check(); !errors.Is(err, c.want) {
+			t.Errorf("Check() of the matches %q = %v, want %v", c.likes, err, c.want)
+		}
+	}
+}
+
+func FuzzQuestion(f *testing.F) {
+	f.Add(wholeQuestion.Query()[1:])
+	f.Fuzz(func(t *testing.T, text string) {
+		query, _ := url.ParseQuery(text)
+		q := sharelink.ParseQuestion(wholeQuestion.ID, query)
+		if again, _ := sharelink.QuestionOf(q.String()); q.Check() == nil && again.String() != q.String() {
+			t.Errorf("the question %s is read again as %s", q, again)
+		}
+	})
+}
