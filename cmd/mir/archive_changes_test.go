@@ -3,7 +3,12 @@
 package main
 
 import (
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
+	"sync"
 	"testing"
 )
 
@@ -31,6 +36,30 @@ func testEditedFiles(t *testing.T, n *newsroom) {
 		t.Error("the run has not claimed a file that was edited after it had been signed")
 	}
 	n.run(0, "chmod 400 in/*; "+sign, "(already signed: 1, not selected: 1)")
+}
+
+// testEditDuringARun changes the content of one file and the mode of another, after both have been read.
+func testEditDuringARun(t *testing.T, n *newsroom) {
+	n.write("a.txt", "meanwhile 1", "b.txt", "meanwhile b")
+	n.run(0, "touch -t 202001020304 a.txt")
+	home, err := url.Parse(n.cluster.Node(0).URL)
+	n.cluster.Must(err)
+	proxy := httputil.NewSingleHostReverseProxy(home)
+	edit := sync.OnceFunc(func() {
+		if err := n.command("printf 'meanwhile 2' > a.txt; touch -t 202001020304 a.txt; chmod 400 b.txt").Run(); err != nil {
+			t.Errorf("editing the files: %v", err)
+		}
+	})
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/assertions/check" {
+			edit()
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	defer front.Close()
+	n.run(1, "mir assert a.txt b.txt --type ISSUED_BY --api-key-file desk.key --node "+front.URL,
+		"a.txt: it has changed since it was read", "ISSUED_BY  b.txt")
+	n.wantLinks(map[string]string{"meanwhile 1": ""})
 }
 
 // testReplacedPicture has a site that replaces a picture after a dry run, and leaves its article alone.

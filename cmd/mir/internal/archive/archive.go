@@ -6,8 +6,8 @@
 //  1. A source finds the files (folder.go, site.go), and which of them are sizes of one picture
 //     (sidecar.go, pictures.go). Unchanged files are neither read nor downloaded again (cache.go).
 //  2. The others are hashed, each picture is chosen by all its credits (whose.go), and the home node says
-//     which files are signed already (prepare.go). A file that needs a write is read again, unless this
-//     run has read it (unchanged.go).
+//     which files are signed already (prepare.go). A file that needs a write is read again, unless
+//     this run has read it (unchanged.go).
 //  3. The codes that are needed are computed, on all cores (codes.go).
 //  4. The home compares the codes with the issuer's denials and with other domains' claims (sign.go).
 //  5. The IDs of the new assertions are synced to the run's list (journal.go). After a crash, that list
@@ -154,8 +154,9 @@ type run struct {
 
 func newRun(cmd *cobra.Command, o Options, c *cache) *run {
 	return &run{
-		Options: o, cmd: cmd, cache: c, home: newHome(cmd, o.Home), journal: &journal{folder: o.Folder, issuer: o.Issuer},
-		listed: approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		Options: o, cmd: cmd, cache: c, home: newHome(cmd, o.Home),
+		journal: &journal{folder: o.Folder, issuer: o.Issuer},
+		listed:  approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}
 }
 

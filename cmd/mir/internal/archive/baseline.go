@@ -28,7 +28,8 @@ type baseline struct {
 	Source string `json:"source"`
 	Usual  filter `json:"options"`
 	// Part is the filter of the latest run if that picked other files with --include. Such a run is
-	// often made once by hand, and must not stop the nightly one. It becomes usual if it is repeated.
+	// often made once by hand, and must not stop the nightly one. It becomes usual if it is
+	// repeated.
 	Part *filter `json:"part,omitzero"`
 }
 
@@ -134,7 +135,8 @@ func plainAddress(address string) string {
 	if err != nil || !IsAddress(address) {
 		return ""
 	}
-	plain := url.URL{Scheme: "https", Host: siteOf(address), Path: strings.TrimSuffix(u.Path, "/"), RawQuery: u.RawQuery}
+	path := strings.TrimSuffix(u.Path, "/")
+	plain := url.URL{Scheme: "https", Host: siteOf(address), Path: path, RawQuery: u.RawQuery}
 	return plain.String()
 }
 

@@ -100,7 +100,8 @@ func coversPattern(outer, inner string) bool {
 	if strings.EqualFold(outerText, innerText) {
 		return true
 	}
-	if strings.ContainsAny(outerText, "?[") || strings.ContainsAny(innerText, "[{") || strings.Contains(innerText, "**") {
+	isLikePath := !strings.ContainsAny(innerText, "[{") && !strings.Contains(innerText, "**")
+	if !isLikePath || strings.ContainsAny(outerText, "?[") { // those would match the inner pattern's star
 		return false
 	}
 	expression, err := compilePattern(outer)

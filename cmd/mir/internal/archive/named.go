@@ -48,7 +48,8 @@ type Result struct {
 	// Before is what the home said about the file before it was signed.
 	Before   client.FileStatus
 	Warnings []string // whole sentences
-	// Made has the file's codes. Unmade and Unsent say why a family was not computed or not published.
+	// Made has the file's codes. Unmade and Unsent say why a family was not computed or not
+	// published.
 	Made           signing.Codes
 	Unmade, Unsent map[signing.Family]error
 }
@@ -68,9 +69,9 @@ type namedRun struct {
 	isUnlisted bool // its list cannot be written
 }
 
-// SignNamed signs files in batches, as a run that can be undone. After each batch, it calls tell for
-// each file in the order given. If an error ends the run early, tell is not called for the files whose
-// fate is open. The name of the run is "" if it has no list to undo.
+// SignNamed signs files in batches, as a run that can be undone. After each batch, it calls tell
+// for each file in the order given. If an error ends the run early, tell is not called for the
+// files whose fate is open. The name of the run is "" if it has no list to undo.
 func SignNamed(
 	cmd *cobra.Command, o Options, files []Named, tell func(index int, result *Result),
 ) (name string, _ error) {
@@ -145,8 +146,8 @@ func (f *file) failNamed(err error) {
 	f.settled = true
 }
 
-// acceptNamed keeps what the caller needs to know about a new assertion. It must be called before the
-// file's status is replaced.
+// acceptNamed keeps what the caller needs to know about a new assertion. It must be called before
+// the file's status is replaced.
 func (r *run) acceptNamed(w *write, result *client.WriteResult) {
 	f := w.file
 	if r.named.linkStart == "" {
@@ -162,8 +163,8 @@ func (r *run) acceptNamed(w *write, result *client.WriteResult) {
 	}
 }
 
-// linkStart returns the link to share without a file's hash. The home's operator chooses it, and the
-// answer to a batch lacks it, so this sends an accepted assertion again to get its own answer.
+// linkStart returns the link to share without a file's hash. The home's operator chooses it, and
+// the answer to a batch lacks it, so this sends an accepted assertion again to get its own answer.
 func (h *home) linkStart(accepted any, hash string) string {
 	written, _, err := cli.Send[client.Written](h.node, http.MethodPost, "/assertions", accepted)
 	if err == nil && strings.HasSuffix(written.Lookup, "="+hash) {

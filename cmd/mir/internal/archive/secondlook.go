@@ -13,7 +13,8 @@ import (
 
 // This file stops a mistyped or forgotten option from publishing what earlier runs have left out.
 // The options alone say whether a run needs a second look (filter.go). A dry run with the earlier
-// options then says which files are safe, so no rule about patterns, credits or articles is repeated.
+// options then says which files are safe, so no rule about patterns, credits or articles is
+// repeated.
 
 // mostShown bounds the files that a second look names at a terminal.
 const mostShown = 10
@@ -28,7 +29,8 @@ type listing struct {
 // approval has what a run may publish, by hash.
 type approval map[string]listing
 
-// covers reports whether the approval is for this file, and for everything that is published with it.
+// covers reports whether the approval is for this file, and for everything that is published with
+// it.
 func (a approval) covers(hash string, wanted listing) bool {
 	approved, found := a[hash]
 	return found && approved.article == wanted.article && (approved.hasCodes || !wanted.hasCodes)

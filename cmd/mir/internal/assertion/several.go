@@ -27,7 +27,8 @@ type severalSigner struct {
 	importSigner
 	artifacts []*artifact
 	byFacts   map[*archive.Facts]*artifact
-	// furtherCodes has, by a file's hash, how many codes of crops or frames the key's vault has signed.
+	// furtherCodes has, by a file's hash, how many codes of crops or frames the key's vault has
+	// signed.
 	furtherCodes map[string]int
 
 	told    []bool // for each artifact, whether its result has been printed
@@ -137,7 +138,8 @@ func (s *severalSigner) explainUnsigned(a *artifact, result *archive.Result) err
 	return s.adviseOnRepeat(s.explainRefusal(refusal, draft), s.kind, a)
 }
 
-// tellSigned saves the receipt of a new assertion, and prints it with what there is to say about its codes.
+// tellSigned saves the receipt of a new assertion, and prints it with what there is to say about
+// its codes.
 func (s *severalSigner) tellSigned(a *artifact, result *archive.Result) error {
 	created, answer, payload, err := writtenOf(result)
 	if err != nil {
@@ -185,7 +187,8 @@ func (s *severalSigner) tellCodes(a *artifact, statement signing.Statement, resu
 	return nil
 }
 
-// writtenOf returns the answer that POST /assertions would have given, also as JSON, and the signed payload.
+// writtenOf returns the answer that POST /assertions would have given, also as JSON, and the signed
+// payload.
 func writtenOf(result *archive.Result) (*client.Written, []byte, *protocol.AssertionPayload, error) {
 	var proven client.ProvenAssertion
 	var raw struct {
@@ -221,8 +224,8 @@ func writtenFrom(proven *client.ProvenAssertion, link string) *client.Written {
 	return written
 }
 
-// finish prints what concerns the whole run, and returns the error that ends the command. stopped is
-// why the run has ended early, or nil.
+// finish prints what concerns the whole run, and returns the error that ends the command. stopped
+// is why the run has ended early, or nil.
 func (s *severalSigner) finish(run string, stopped error) error {
 	first := slices.Index(s.told, false)
 	ended := cmp.Or(stopped, s.worst)
@@ -231,8 +234,8 @@ func (s *severalSigner) finish(run string, stopped error) error {
 		ended = &cli.Exit{Code: exitOf(stopped).Code}
 		untold := slices.DeleteFunc(slices.Clone(s.told), func(isTold bool) bool { return isTold })
 		if further := len(untold) - 1; further > 0 {
-			cli.Note(s.cmd, "Stopped without an answer about %s. It is safe to run the command again with all the files.",
-				amount.Count(further, "further file"))
+			cli.Note(s.cmd, "Stopped without an answer about %s. It is safe to run the command again with all the "+
+				"files.", amount.Count(further, "further file"))
 		}
 	}
 	if cli.WantsJSON(s.cmd) {
