@@ -116,7 +116,7 @@ func (c *check) assertion() error {
 	if v.Logged, err = c.signed("the assertion", c.bundle.receipt, a); err != nil {
 		return err
 	}
-	v.Assertion, v.Metadata = a, a.Metadata
+	v.Assertion, v.Metadata = a, orNone(a.Metadata)
 	v.Key, _ = v.Issuer.Key(a.KeyFingerprint)
 	v.Compromised = position.Compromised(v.Key.CompromisedAt, v.Logged.At)
 	c.prove("It states %s about the artifact %x: that, and everything under signed, was signed with the issuer's %s "+
@@ -256,11 +256,16 @@ func (c *check) metadata() error {
 	if err != nil {
 		return err
 	}
-	v.Metadata, v.Edited = &e.Metadata, e.Sequence
-	if e.Metadata.IsZero() {
-		v.Metadata = nil
-	}
+	v.Metadata, v.Edited = orNone(&e.Metadata), e.Sequence
 	c.prove("Its unsigned metadata comes from edit %d, which %s signed and logged as entry %d.",
 		e.Sequence, e.Home, logged.Index)
 	return nil
+}
+
+// orNone returns nil for empty metadata, as a node's answer does.
+func orNone(m *protocol.AssertionMetadata) *protocol.AssertionMetadata {
+	if m == nil || m.IsZero() {
+		return nil
+	}
+	return m
 }

@@ -26,6 +26,8 @@ type testAnswer struct {
 	answer  map[string]any
 	home    ed25519.PrivateKey
 	written time.Time
+
+	emptyMetadata bool // the record has the member metadata, with nothing in it
 }
 
 func newTestAnswer(network protocol.Network, epoch int) *testAnswer {
@@ -66,6 +68,11 @@ func (m *testAnswer) build(t *testing.T) *testAnswer {
 	}
 	said, err := protocol.NewAssertion(p.Encode(), listed.Fingerprint, ed25519.Sign(key, p.Encode()), nil)
 	must(err)
+	if m.emptyMetadata {
+		said, err = protocol.ParseAssertion(bytes.Replace(said.Raw(), []byte(`"mirAssertion"`),
+			[]byte(`"metadata":{},"mirAssertion"`), 1))
+		must(err)
+	}
 	signer, err := translog.NewSigner(m.origin.String(), m.home)
 	must(err)
 	entries := [][]byte{protocol.NewEntry(record, m.written).Canonical(),
@@ -170,6 +177,14 @@ func TestStatementsOfTheHome(t *testing.T) {
 		if !strings.Contains(open, word) {
 			t.Errorf("open lacks %q: %s", word, open)
 		}
+	}
+}
+
+func TestEmptyMetadataAreNone(t *testing.T) {
+	answer := newTestAnswer(protocol.Production, 1)
+	answer.emptyMetadata = true
+	if v, err := answer.build(t).verify(t, proof.Options{}); err != nil || v.Metadata != nil {
+		t.Errorf("verifying a record with empty metadata gives %v, want it valid and without metadata", err)
 	}
 }
 
