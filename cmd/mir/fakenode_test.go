@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,6 +46,16 @@ func startFakeNode(ts *testscript.TestScript, neg bool, args []string) {
 	mux.HandleFunc("POST /claims/batch", node.batch)
 	mux.HandleFunc("GET /claims/{id}", node.get)
 	mux.HandleFunc("GET /claims", node.list)
+	coverage := ts.MkAbs(".coverage") // a script writes this file to give the node a coverage
+	mux.HandleFunc("GET /coverage", func(w http.ResponseWriter, r *http.Request) {
+		answer, err := os.ReadFile(coverage)
+		if err != nil {
+			notFound(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(answer)
+	})
 	mux.HandleFunc("GET /domains/{domain}/keys", keyHistory(ts.MkAbs(".history")).serve)
 	server := httptest.NewServer(mux)
 	ts.Defer(server.Close)

@@ -81,7 +81,7 @@ func (c *signedChecker) showAssertion(link sharelink.Question) error {
 	proven, _, err := askAssertion(c.node, id)
 	if err != nil {
 		if cli.FaultOf(err).Refusal != nil {
-			warnOfCoverage(c.cmd, c.node)
+			cli.WarnOfCoverage(c.cmd, c.node)
 		}
 		return err
 	}

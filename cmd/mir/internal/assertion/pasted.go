@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/format/document"
 )
@@ -49,18 +48,10 @@ func lookUpPasted(cmd *cobra.Command, args []string) error {
 	defer checker.close()
 	verdict := checker.check(&q.signed)
 	if verdict.claim().KeyStatus != nil {
-		warnOfCoverage(cmd, node)
+		cli.WarnOfCoverage(cmd, node)
 	}
 	if cli.WantsJSON(cmd) {
 		return cmp.Or(cli.PrintJSON(cmd, verdict), verdict.claim().Exit())
 	}
 	return cmp.Or(newPrinter(cmd).verdicts(verdict, q), verdict.claim().Exit())
-}
-
-// warnOfCoverage says so if the node is out of date, because it may then have missed the end of a key. The
-// answer about a file has that warning, but no file is looked up here.
-func warnOfCoverage(cmd *cobra.Command, node *cli.Client) {
-	if details, _, err := cli.Get[client.CoverageDetails](node, "/coverage"); err == nil {
-		cli.NoteCoverage(cmd, &details.Coverage)
-	}
 }

@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"context"
+	"errors"
+	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -31,4 +34,28 @@ func NoteListCoverage(cmd *cobra.Command, c *client.Coverage) bool {
 		Note(cmd, "%s", notice)
 	}
 	return notice != ""
+}
+
+// AskCoverage returns a node's coverage. Its answers about keys have none, although a node that is out of date
+// may have missed a key or its end. The result is nil if the node has no such route. The error is for Explain.
+func AskCoverage(ctx context.Context, node *client.Client) (*client.Coverage, error) {
+	details, err := node.Coverage(ctx)
+	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
+		return nil, nil //nolint:nilnil // a nil coverage says nothing
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &details.Coverage, nil
+}
+
+// WarnOfCoverage is [NoteCoverage] for a command that has asked a node about keys.
+func WarnOfCoverage(cmd *cobra.Command, node *Client) {
+	api, err := node.Node()
+	if err != nil {
+		return
+	}
+	if coverage, err := AskCoverage(cmd.Context(), api); err == nil {
+		NoteCoverage(cmd, coverage)
+	}
 }

@@ -53,6 +53,7 @@ func newDomainCheckCommand() *cobra.Command {
 				cli.Note(cmd, "warning: the node could not say which keys are revoked: %s",
 					cli.Printable(result.nodeSilent.Error()))
 			}
+			cli.NoteCoverage(cmd, result.coverage)
 			var end *cli.Exit
 			switch result.Result {
 			case checkFailed:
@@ -166,10 +167,11 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 	findings = append(findings, c.lifetimes(report, servers.TTL)...)
 	findings = append(findings, c.ownKey(report)...)
 	findings = append(findings, c.closedNetwork(report)...)
-	facts, silent := c.askNode(ctx)
+	facts, coverage, silent := c.askNode(ctx)
 	keys := keyLines(slices.Concat(c.keyPlaces(report), c.keyTimes(report), c.keyFacts(report, facts)))
 	result := c.result(report, slices.Concat(
 		findings, keys, c.allExpired(report), c.reports(report, facts), c.offerReport(report.Keys)))
 	result.KeyFacts, result.nodeSilent = facts, silent
+	result.coverage = coverage
 	return result, nil
 }

@@ -16,18 +16,20 @@ import (
 // factsTimeout bounds the question to the node, which the check can do without.
 const factsTimeout = 10 * time.Second
 
-// askNode returns what the node knows about the domain's keys, or nothing if no node is named.
-func (c *domainCheck) askNode(ctx context.Context) ([]client.KeyFacts, error) {
+// askNode returns what the node knows about the domain's keys, and its coverage. It returns nothing if no
+// node is named.
+func (c *domainCheck) askNode(ctx context.Context) ([]client.KeyFacts, *client.Coverage, error) {
 	if c.node == nil {
-		return nil, nil
+		return nil, nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, factsTimeout)
 	defer cancel()
 	report, err := c.node.DomainKeys(ctx, c.domain, "")
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return report.KeyFacts, nil
+	coverage, _ := cli.AskCoverage(ctx, c.node) // the facts count without it
+	return report.KeyFacts, coverage, nil
 }
 
 // keyFacts turns what a node knows about the domain's keys into remarks.

@@ -31,8 +31,9 @@ type checkResult struct {
 	// KeyFacts are what the node knows about the keys, if one was asked.
 	KeyFacts []client.KeyFacts `json:"keyFacts,omitempty"`
 
-	outage     bool  // a channel did not answer
-	nodeSilent error // why the node gave no KeyFacts
+	outage     bool             // a channel did not answer
+	nodeSilent error            // why the node gave no KeyFacts
+	coverage   *client.Coverage // of that node
 }
 
 // complete reports whether waiting can improve nothing more.

@@ -78,6 +78,7 @@ func askForDate(cmd *cobra.Command, domain, fingerprint string) error {
 	if err != nil {
 		return err
 	}
+	cli.WarnOfCoverage(cmd, k.node)
 	if k.isUnknown() {
 		k.warnOfUnknown()
 	}

@@ -48,6 +48,7 @@ func reviewReport(cmd *cobra.Command, node *cli.Client, notice *protocol.KeyComp
 	if err != nil {
 		return confirmUnchecked(cmd, question)
 	}
+	cli.WarnOfCoverage(cmd, node)
 	_, signer := notice.Signer()
 	switch {
 	case k.isUnknown():

@@ -26,6 +26,7 @@ func reviewRevocation(cmd *cobra.Command, node *cli.Client, r *protocol.KeyRevoc
 	if !disown.FactsOf(report, r.Fingerprint).RevokedAt.IsZero() {
 		return nil
 	}
+	cli.WarnOfCoverage(cmd, node)
 	cancels := warnOfCancelled(cmd, report, r)
 	needsSpare := warnOfNoSuccessor(cmd, report, r)
 	if needsSpare && key != nil && mayAsk(cmd) {

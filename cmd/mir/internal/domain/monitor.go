@@ -44,7 +44,7 @@ func newKeyMonitorCommand() *cobra.Command {
 			"domain publishes. Observations that cannot be verified are marked.\n\n" +
 			"It also reports your domain's erasure requests, because a thief can sign one with your own key.\n\n" +
 			"Exit code 0: nothing to report. 1: an unexpected key or an erasure request. 3: a node did not\n" +
-			"answer, or the evidence for an unexpected key could not be verified.",
+			"answer or is out of date, or the evidence for an unexpected key could not be verified.",
 		Example: "  mir key monitor shop.example.com --expect mir.json " +
 			"--node https://node1.example --node https://node2.example\n" +
 			"  mir key monitor shop.example.com --fingerprint 3475… --watch 1h --webhook " +

@@ -12,6 +12,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/format/reply"
+	"mirnode/internal/reading/words"
 	"mirnode/protocol"
 )
 
@@ -44,7 +45,11 @@ func (m *monitor) checkOnce(ctx context.Context) *monitorResult {
 			if answers[i] = m.askNode(ctx, node, found); answers[i].Error != "" {
 				return
 			}
-			if err := m.askErasures(ctx, node, &answers[i]); err != nil {
+			err := m.askErasures(ctx, node, &answers[i])
+			if err == nil {
+				err = checkCurrent(ctx, node)
+			}
+			if err != nil {
 				fault := cli.FaultOf(err)
 				answers[i].Error, answers[i].Hint = fault.Message, fault.Hint
 			}
@@ -56,6 +61,23 @@ func (m *monitor) checkOnce(ctx context.Context) *monitorResult {
 	m.verify(ctx, found)
 	m.sum(r, found)
 	return r
+}
+
+// checkCurrent fails for a node that knows that it is out of date. Its findings count, but its silence does
+// not, and a scheduled job reads only the exit code.
+func checkCurrent(ctx context.Context, node *cli.Client) error {
+	api, err := node.Node()
+	if err != nil {
+		return err
+	}
+	coverage, err := cli.AskCoverage(ctx, api)
+	if err != nil {
+		return node.Explain(err)
+	}
+	if coverage.OutOfDate() {
+		return cli.WithHint(words.Coverage(coverage), "Ask another node too.")
+	}
+	return nil
 }
 
 // findings collects the nodes' answers. An observation that several nodes return is kept once.

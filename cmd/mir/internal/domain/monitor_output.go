@@ -134,12 +134,6 @@ func (r *monitorResult) exit() error {
 
 // printResult prints a check's news, and warnings.
 func (m *monitor) printResult(cmd *cobra.Command, r *monitorResult, news bool) error {
-	if cli.WantsJSON(cmd) {
-		if !news {
-			return nil
-		}
-		return cli.PrintJSON(cmd, r)
-	}
 	for _, n := range r.Nodes {
 		if n.Error != "" {
 			cli.Note(cmd, "no answer from %s: %s", n.Node, n.Error)
@@ -160,6 +154,9 @@ func (m *monitor) printResult(cmd *cobra.Command, r *monitorResult, news bool) e
 	}
 	if r.Warning != "" {
 		cli.Note(cmd, "warning: %s", r.Warning)
+	}
+	if cli.WantsJSON(cmd) {
+		return cli.PrintJSON(cmd, r)
 	}
 	return r.page(cmd.OutOrStdout()).Print()
 }
