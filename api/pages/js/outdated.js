@@ -19,8 +19,12 @@ async function currentWarning() {
 
 /** Puts any warning above an answer, which then has it only once. @param {HTMLElement} answer */
 export async function addWarning(answer) {
-  const isAboutFile = answer.querySelector(".reading:not([data-state=claim])"); // the node has worded that warning
-  const warning = isAboutFile ? "" : await currentWarning();
+  const aboutFile = answer.querySelector(".reading:not([data-state=claim])"); // the node has worded that warning
+  const worded = [...(aboutFile?.querySelectorAll(".caution") ?? [])].map((caution) => caution.textContent);
+  for (const caution of answer.querySelectorAll("[data-state=claim] .caution")) {
+    if (worded.includes(caution.textContent)) caution.remove();
+  }
+  const warning = aboutFile ? "" : await currentWarning();
   if (!warning) return;
   for (const caution of answer.querySelectorAll(".caution")) {
     if (caution.textContent === warning) caution.remove();

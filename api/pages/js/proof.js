@@ -8,6 +8,8 @@ import { failed, onRecord } from "./record.js";
 import { showSteps } from "./steps.js";
 import { loadVerifier } from "./verifier.js";
 
+/** @typedef {import("./steps.js").Verified["assertions"][0]} Statement */
+
 /**
  * Checks a saved proof. Nothing is asked about the file or the claim of a proof that does not verify.
  * @param {string} page @param {string} name of the proof's own file
@@ -37,25 +39,25 @@ export async function aboutProof(page, name, mayNameDomain = !sendsOnlyHash()) {
   }
 
   const readings = [];
-  for (const [question, ids] of questionsOf(verified)) readings.push(await aboutNamedFile(question, ids));
+  for (const [question, statements] of questionsOf(verified)) readings.push(await aboutNamedFile(question, statements));
   withSteps(readings[readings.length - 1], steps);
   return element("div", "", ...readings);
 }
 
 /**
- * Returns what to ask about a proof today, with the IDs of the statements that each question covers. Anybody can put
+ * Returns what to ask about a proof today, with the statements that each question covers. Anybody can put
  * genuine statements together, so a file that the proof's own question does not name gets a question of its own.
  * @param {import("./steps.js").Verified} verified
  */
 function questionsOf({ question, assertions }) {
-  const isNamed = (/** @type {(typeof assertions)[0]} */ a) =>
+  const isNamed = (/** @type {Statement} */ a) =>
     question.startsWith(a.artifactHash) || question.includes(a.id.replace("assertion_", ""));
   const namedFiles = assertions.filter(isNamed).map((a) => a.artifactHash);
-  /** @type {Map<string, string[]>} */
+  /** @type {Map<string, Statement[]>} */
   const questions = new Map();
-  for (const { id, artifactHash } of assertions) {
-    const asked = namedFiles.includes(artifactHash) ? question : artifactHash;
-    questions.set(asked, [...(questions.get(asked) ?? []), id]);
+  for (const statement of assertions) {
+    const asked = namedFiles.includes(statement.artifactHash) ? question : statement.artifactHash;
+    questions.set(asked, [...(questions.get(asked) ?? []), statement]);
   }
   return questions;
 }
@@ -103,13 +105,17 @@ function withSteps(reading, steps) {
 
 /**
  * Returns what the node knows today about the file that a proof names, and about the proof's statements.
- * @param {string} question what follows /a/ in the file's link @param {string[]} ids of the statements
+ * @param {string} question what follows /a/ in the file's link @param {Statement[]} statements
  */
-async function aboutNamedFile(question, ids) {
-  const today = await onRecord(question).catch(failed);
+async function aboutNamedFile(question, statements) {
+  const hash = /^[0-9a-f]{64}/.exec(question)?.[0] ?? statements[0].artifactHash;
+  // A node that lacks a statement in the question may still know something about the file.
+  const today = await onRecord(question)
+    .catch((error) => (question === hash ? Promise.reject(error) : onRecord(hash)))
+    .catch(failed);
   if (!today.querySelector(".statement")) return withoutRecord(today);
 
-  const fates = await Promise.all(ids.map((id) => fateOf(id, today)));
+  const fates = await Promise.all(statements.map(({ id }) => fateOf(id, today)));
   if (fates.includes("unknown")) caution(today, say("js.proof.unconfirmed"));
   // Somebody else's statement may lead the answer.
   if (fates.includes("ended") && today.dataset.state !== "withdrawn") caution(today, say("js.proof.ended"));

@@ -15,7 +15,8 @@ const idOf = (card) => card.getAttribute("data-id") ?? card.getAttribute("data-a
 async function verifyProofOf(id, query, listed) {
   const [{ mir, trust }, page] = await Promise.all([loadVerifier(), fetchText(`/proof/${id}${query}`)]);
   const found = await mir.verifySaved(page, trust);
-  const isAsked = found.assertions.every((a) => a.artifactHash === id) || found.assertions.some((a) => listed.includes(a.id));
+  const isAsked =
+    found.assertions.every((a) => a.artifactHash === id) || found.assertions.some((a) => listed.includes(a.id));
   if (found.claim ? found.claim.id === id : isAsked) return found;
   throw new mir.Rejection("INVALID_SCHEMA", "the node sent the proof of something else");
 }

@@ -105,13 +105,13 @@ export const nodes = {
     path.startsWith("/claims/") ? Response.json(notKept, { status: 421 }) : undefined,
   ),
   "a node that lacks the statement": await relay(site, (path) =>
-    path.includes(withdrawn.hash) ? lacking(path) : undefined,
+    path.includes(withdrawn.hash) || path.startsWith(`/a/${withdrawn.id}`) ? lacking(path) : undefined,
   ),
 };
 
 /** Answers about the withdrawn file as about a file that is not on record. */
 async function lacking(path) {
   const accept = path.startsWith("/a/") ? "text/html" : "application/json";
-  const answer = await fetch(site + path.replace(withdrawn.hash, unknownHash), { headers: { Accept: accept } });
+  const answer = await fetch(site + path.replace(/[0-9a-f]{64}/, unknownHash), { headers: { Accept: accept } });
   return new Response((await answer.text()).replaceAll(unknownHash, withdrawn.hash), answer);
 }

@@ -332,9 +332,8 @@ const proofs = [
   {
     name: "the proof of a withdrawn statement about a file that somebody else has signed",
     ...proved(made.takenOver),
-    says: ["proof has been withdrawn or replaced."],
-    page: ["agency.test says this file is theirs"],
-    command: ["agency.test says this file is theirs"],
+    says: [WITHDREW, "agency.test says this file is theirs"],
+    command: ["proof has been withdrawn or replaced."],
   },
   {
     name: "a denied proof with a false sentence before its text",

@@ -52,6 +52,10 @@ func (c *signedChecker) askToday(hash string, link sharelink.Question) provedFil
 	if err == nil {
 		file.answer, err = askBest(c.cmd, c.node, file.artifact, file.question(c.cmd, domains), nil)
 	}
+	if err != nil && link.String() != hash && cli.FaultOf(err).Refusal != nil {
+		// A node that lacks a statement in the question may still know something about the file.
+		return c.askToday(hash, sharelink.Question{ID: hash})
+	}
 	if err != nil {
 		cli.Note(c.cmd, "warning: %s", cli.FaultOf(err).Message)
 	}
