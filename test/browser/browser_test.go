@@ -60,6 +60,12 @@ func TestDocuments(t *testing.T) {
 	runScripts(t, "documents/*.test.mjs", cluster.Options{Nodes: 2, Flags: flags})
 }
 
+// TestRenderings compares everything that is made from an answer with its page, in one table.
+func TestRenderings(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "renderings/*.test.mjs", cluster.Options{Nodes: 1})
+}
+
 func TestLanguages(t *testing.T) {
 	t.Parallel()
 	flags := func(int) []string { return []string{"--tip-line=https://check.test/tips"} }

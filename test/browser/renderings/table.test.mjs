@@ -1,0 +1,107 @@
+// One question has one answer, however it is shown. Each cell compares a rendering with the page for the question that
+// this rendering can ask. It must have that page's cautions, and either the rest of its answer or a caution about what
+// it hides.
+import assert from "node:assert/strict";
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { files, look, see, site } from "../harness.mjs";
+import { askedOnThePage, chosen, command, opened, openedProof, page, renderings, saved } from "./renderings.mjs";
+import { genuine, hashOf, states } from "./states.mjs";
+
+const FROM_LINK = "The match comes from this link";
+const ABOUT_OLD_LINK = "The statement that this link names"; // a new link names no statement
+
+const has = (text, want) => assert(text.includes(want), `it reads "${text}", want "${want}" in it`);
+
+/** The command warns only once of a node that is out of date, and for a claim's file does so in other words. */
+const gist = (sentence) => (sentence.startsWith("This server lacks") ? "so it may have missed" : sentence);
+
+/** Splits texts into sentences, which a rendering may arrange differently. */
+const sentencesOf = (texts) => texts.flatMap((text) => text.split(/(?<=\.) (?=\p{Lu})/u)).map(gist);
+
+for (const state of states) {
+  let asked; // the page's test comes first, and the others compare with its answers
+  test(`${state.name}: the page`, async () => {
+    asked = await askedOnThePage(state);
+    has(asked.answers.own.text, state.shows);
+  });
+  for (const { name, asks, hides, onlyFiles, text: render } of renderings) {
+    if (onlyFiles && state.claim) continue;
+    test(`${state.name}: ${name}`, async () => {
+      const { lead, cautions, details } = asked.answers[asks];
+      const text = await render(asked);
+      const wanted = hides?.test(text) ? cautions : [lead, ...cautions, ...details];
+      for (const want of sentencesOf(wanted)) {
+        if (asks !== "own" || !want.startsWith(ABOUT_OLD_LINK)) has(text, want);
+      }
+    });
+  }
+}
+
+/** Gives a file to the built-in check of the proof that is open, and waits for its words. */
+async function builtInCheckSays(file, text) {
+  await page.locator("#compare input").setInputFiles(join(files, file));
+  await see(page, text);
+}
+
+test("a proof lends its seal to no invented match", async () => {
+  const invented = `${hashOf("named-copy.jpg")}?like=${genuine.replace("assertion_", "")}-copy`;
+  const proof = await saved(site, `/proof/${invented}`);
+  const text = await openedProof(proof);
+  has(text, FROM_LINK);
+  assert.match(
+    text,
+    /Only the signed records below are proved.*looks like.*The signed records The signatures are valid/,
+  );
+  assert(!(await page.locator(".seal").isVisible()), "the seal stands above the match");
+  await builtInCheckSays("named-copy.jpg", "the signed records are about a different file");
+
+  has((await chosen(site, proof)).text, FROM_LINK);
+  has(command(site, "lookup", proof), FROM_LINK);
+  has(command(site, "lookup", `${site}/a/${invented}`), "The match is not verified.");
+  const [said] = JSON.parse(command(site, "lookup", `${site}/a/${invented}`, "--json").match(/{.*}/)[0]).answer.shown;
+  assert.deepEqual([said.verified, said.unverified], [undefined, "linked"]);
+  has(command(site, "assertion", "verify", proof), FROM_LINK);
+  assert.match(command(site, "assertion", "verify", proof, "--file", "named-copy.jpg"), /^REJECT.*not about this file/);
+});
+
+test("the proof of a claimed look-alike names the denial wherever it is checked", async () => {
+  const proof = await saved(site, (await chosen(site, "fake-copy.jpg")).proof);
+  const verdict = command(site, "assertion", "verify", proof, "--file", "fake-copy.jpg");
+  assert.match(verdict, /^ACCEPT.*other.test says.*about a similar file: news.test says that this file is not/);
+  assert.equal(verdict.match(/ACCEPT/g).length, 1, "a statement about another file is accepted for this one");
+  await openedProof(proof);
+  await builtInCheckSays("fake-copy.jpg", "Some of the signed records are about exactly this file");
+  await look(page, "proof-with-a-caution");
+});
+
+test("the reader of a copy can verify the denial, and save its proof alone", async () => {
+  await chosen(site, "forwarded-copy.jpg");
+  await page.getByText("How we know").click();
+  await see(page, "This proof names the copy by its fingerprint");
+  await page.getByRole("button", { name: "Verify in my browser" }).click();
+  await page.locator(".check[data-outcome=passed]").waitFor();
+  const alone = await page.getByRole("link", { name: "about the similar file only" }).getAttribute("href");
+  const text = await openedProof(await saved(site, alone));
+  has(text, "news.test says this file is not theirs");
+  assert(!(await page.content()).includes(hashOf("forwarded-copy.jpg")), "the denial's own proof names the copy");
+});
+
+test("a claim's proof shows its signed values", async () => {
+  const { proof } = await opened(site, `/a/${states.find((state) => state.claim).claim}`);
+  assert.match(await openedProof(await saved(site, proof)), /amount 149.99/);
+});
+
+test("a file whose name is a hash is read", () => {
+  const name = hashOf("photo.png");
+  copyFileSync(join(files, "forwarded-copy.jpg"), join(files, name));
+  has(command(site, "lookup", name), "news.test says is not theirs");
+  assert.match(command(site, "assertion", "verify", genuine, "--file", name), /^REJECT.*not about this file/);
+  has(command(site, "lookup", `sha256:${name}`), "news.test says this file is theirs");
+});
+
+test("a message with a claim's link and a pseudonym is about the link", () => {
+  const { claim } = states.find((state) => state.claim);
+  assert.match(command(site, "lookup", `Customer ${"7".repeat(64)} sent ${site}/a/${claim}`), /^ACCEPT/);
+});
