@@ -7,6 +7,12 @@ import (
 	"testing/fstest"
 )
 
+func TestTheDemosCaptionsAreTranslated(t *testing.T) {
+	folder := fstest.MapFS{"1-original-photo.jpg": {Data: []byte("a picture")}, "2-harbour.jpg": {Data: []byte("another")}}
+	f := newFixture(t, func(s *setup) { s.api.Examples = folder })
+	answered(t, "the Spanish page", f.get(t, "/?lang=es", "Accept", "text/html"), 200, ">Foto original<", ">Harbour<")
+}
+
 func TestTheFrontPageOffersOnlyThePicturesOfItsFolder(t *testing.T) {
 	folder := fstest.MapFS{
 		"1-harbour-at-night.JPG": {Data: []byte("a picture")},

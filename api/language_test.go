@@ -26,6 +26,7 @@ func TestOnlyPagesFollowTheBrowsersLanguage(t *testing.T) {
 	page := "/a/" + file("x")
 	for target, want := range map[string]string{
 		"/": "de", "/?q=a.jpg": "de", page: "de", page + "?lang=ja": "de", "/a/nothing": "de",
+		"/a/assertion_" + file("y"): "de", page + "?like=" + file("y"): "de",
 		page + "?lang=pt-BR": "pt", page + "?lang=en": "en", "/status": "en", "/proof/" + file("x"): "en",
 		page + "/answer": "en", page + "/answer?lang=ja": "en", page + "/answer?lang=fr": "fr",
 		page + "/preview.png": "en", page + "/preview.png?lang=ar": "ar",

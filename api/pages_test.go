@@ -119,6 +119,7 @@ func TestALinkToACopyNamesRealStatements(t *testing.T) {
 		"": "like this one is not theirs", "-copy": "No difference was found", "-part42": "covers about 40 %",
 		"-related": "is possibly related", "-layout": "shares only its layout",
 		"-crop": "only part of a larger one", "-crop40": "matches part of one", "-overlap": "has a part in common",
+		"-copy~mirrored": "No other difference was found", "-crop~mirrored": "mirror images of each other",
 	} {
 		answered(t, "a link that ends with "+suffix, f.get(t, link+digits+suffix), 200, want, digits+suffix+`">Share`,
 			`"og:title" content="Check whether your copy matches a file that herald.example says is not theirs"`)

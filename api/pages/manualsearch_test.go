@@ -168,6 +168,13 @@ func TestTheSearchFindsWhatANewOperatorAsks(t *testing.T) {
 	}
 }
 
+func TestTheGuideToBackupsLeadsForRestoring(t *testing.T) {
+	const query, want = "restore a backup", "guides/back-up-and-restore#restore-on-a-new-machine"
+	if got := firstResults(query); !slices.Contains(got[:2], want) {
+		t.Errorf("the first results for %q are %q, want %s first or second", query, got, want)
+	}
+}
+
 func TestPhrasingsBelongToSectionsOfTheManual(t *testing.T) {
 	for address, phrasings := range search.Phrasings() {
 		if !isSection(address) {

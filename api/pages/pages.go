@@ -37,6 +37,7 @@ type Site struct {
 	Contact  string // a mailto: or https: address; "" for none
 	TipLine  string // like Contact, for readers who have found nothing
 	Accounts bool
+	IsMirror bool            // the node has no domain, so URL is that of a public node
 	Lang     language.Choice // the zero value means English, without a switch
 	// OutOfDate is the warning of a node that is out of date, in that language, and otherwise "". It is for
 	// pages without an answer, since an answer has its own cautions.
@@ -56,7 +57,6 @@ type Lookup struct {
 	// Examples has the file names of the pictures that the page offers, each at /static/example-NAME.
 	// It is nil for none, and a pointer so that a Lookup stays comparable.
 	Examples *[]string
-	IsMirror bool // the node has no domain, so URL is that of a public node
 }
 
 // Refusal says why there is no page.
@@ -88,7 +88,8 @@ func TemplatesIn(l *language.Language) *template.Template {
 		"direction": func() string { return l.Direction }, "languages": language.All, "inLanguage": language.Link,
 		"characters": utf8.RuneCountInString, "withoutScheme": withoutScheme,
 		"searchText": func(a *Answer, suffix string) string { return a.text(l, suffix) },
-		"list":       func(values ...any) []any { return values }, "fullStop": fullStop, "example": exampleOf,
+		"list":       func(values ...any) []any { return values }, "fullStop": fullStop,
+		"example":      func(name string) example { return exampleOf(l, name) },
 		"previewWidth": func() int { return previewWidth }, "previewHeight": func() int { return previewHeight },
 	}).Funcs(directoryFuncs).ParseFS(embedded, "html/*.html"))
 }

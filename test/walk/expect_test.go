@@ -93,7 +93,7 @@ func expectQuarantine(p *person, m *member, _ []string) error {
 // withdrawal "undecided".
 func expectProof(m *member, args []string) error {
 	want, known := map[string]string{
-		"stolen": "reported as stolen", "withdrawn": "withdrew its statement", "undecided": "may have been withdrawn",
+		"stolen": "reported as stolen", "withdrawn": "withdrew its", "undecided": "may have been withdrawn",
 	}[args[1]]
 	if !known {
 		return fmt.Errorf("there is no result %q", args[1])

@@ -47,9 +47,11 @@ func (a *API) writeAlike(c *gin.Context, in language.Choice, contentType string,
 
 // noteComparisons takes over what the page's script has found with the detail codes of an earlier
 // answer. Each value is the ID of one of a match's assertions, a colon and the outcome. Another
-// colon and the share of the copy that was compared may follow, and then the tracks of a recording.
+// colon and the share of the copy that was compared may follow, and then the tracks of a recording
+// or the mark of a mirror image.
 func noteComparisons(found *client.Similar, values []string) {
 	for _, value := range values {
+		mirrored := position.IsMirrored(value)
 		value, tracks := position.CutTracks(value)
 		id, outcome, _ := strings.Cut(value, ":")
 		outcome, share, _ := strings.Cut(outcome, ":")
@@ -57,6 +59,7 @@ func noteComparisons(found *client.Similar, values []string) {
 			hasCodes := m.Detail != "" || len(m.Attachments) > 0
 			if hasCodes && slices.ContainsFunc(m.Assertions, func(a client.Assertion) bool { return a.ID == id }) {
 				m.Tracks = tracks
+				m.ComparedMirrored = mirrored
 				m.Compared = client.Comparison(outcome)
 				m.ComparedShare, _ = strconv.ParseFloat(share, 64) // without a share, all of it counts
 			}

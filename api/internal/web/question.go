@@ -75,6 +75,10 @@ func (a *API) assertion(ctx context.Context, id string) (*client.Assertion, erro
 		return nil, err
 	}
 	one, err := a.Assertions.Get(ctx, hash, nil)
+	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Kind == refusal.NotFound {
+		hint := words.Text("refused.statement.hint") // unlike the service's words, these are translated
+		return nil, refusal.New(refusal.NotFound, hint, "%s", words.Text("refused.statement"))
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -57,7 +57,7 @@ func (a *API) lookupPage(c *gin.Context) error {
 		c.Redirect(http.StatusFound, next)
 		return nil
 	}
-	page := pages.Lookup{Site: a.Wire.Site(c), Wrong: text, IsMirror: a.Coverage.Now().MirrorOf() != ""}
+	page := pages.Lookup{Site: a.Wire.Site(c), Wrong: text}
 	if examples := a.examples(); len(examples) > 0 {
 		page.Examples = &examples
 	}

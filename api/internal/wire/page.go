@@ -56,10 +56,11 @@ func (srv *Server) Site(c *gin.Context) pages.Site {
 	if c.Request.TLS != nil {
 		here = "https://" + c.Request.Host
 	}
-	shared := cmp.Or(srv.Coverage.Now().MirrorOf(), srv.LookupURL, here)
+	mirrored := srv.Coverage.Now().MirrorOf()
+	shared := cmp.Or(mirrored, srv.LookupURL, here)
 	return pages.Site{Name: cmp.Or(srv.Domain, c.Request.Host), URL: shared,
 		Network: cmp.Or(srv.Network, "production"), Contact: srv.Contact, TipLine: srv.TipLine,
-		Accounts: srv.HasAccounts}
+		Accounts: srv.HasAccounts, IsMirror: mirrored != ""}
 }
 
 // SiteIn is [Server.Site] for a page that is translated.

@@ -626,7 +626,8 @@ function judge(code, aligned, tolerance = IN_PICTURE) {
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
   const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
   const covered = seen.length / scores.length;
-  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, limit: peak, regions };
+  const { mirrored } = aligned;
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, mirrored, limit: peak, regions };
 }
 function reductionOf(code, picture) {
   const widest = fitting(code, picture);

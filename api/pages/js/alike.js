@@ -24,8 +24,9 @@ function checked({ list, video, isDocument }) {
  * @returns {Promise<Search>}
  */
 async function searchWith(codes, file, status) {
-  const { code, list, timeline, seconds, caution, unreadable } = codes;
-  const cautions = caution ? [caution, " ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")] : [];
+  const { code, list, timeline, seconds, caution, unreadable, blank } = codes;
+  const advice = blank ? [] : [" ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")];
+  const cautions = caution ? [caution, ...advice] : [];
   // No search is tried for these, and the answer says what to do instead.
   if (codes.sound || (!code && file.type === "application/pdf")) return { checked: [], cautions };
   if (!code && list.length === 0) return { checked: [], cautions, search: caution ? "failed" : "unsupported" };

@@ -112,7 +112,7 @@ export async function aboutClaim(signed, options = {}) {
   // A signature fits only one text, so the node's other record also exposes a copy whose domain or key was changed.
   if (entry.state === "different" && signature.state !== "valid") signature.state = "forged";
   // A mirror asks no domain on a reader's behalf, so it may lack a new key.
-  const mayLackKey = entry.state !== "logged" && document.querySelector(".mirror");
+  const mayLackKey = entry.state !== "logged" && document.querySelector("#claim[data-mirror]");
   if (signature.state === "no-key" && mayLackKey) signature.state = "silent";
 
   const isOnRecord = entry.state === "logged" && signature.state !== "forged";

@@ -1,6 +1,6 @@
 // The content codes of a picture or a video, for signers and for readers. The file stays on the device.
 import { say } from "./dom.js";
-import { codesOfPicture, failedSelfCheck } from "./files.js";
+import { codesOfPicture, failedSelfCheck, previewOf } from "./files.js";
 
 /**
  * @typedef {object} Codes
@@ -16,6 +16,7 @@ import { codesOfPicture, failedSelfCheck } from "./files.js";
  * @property {number} [seconds] the video's length
  * @property {string} caution why codes are missing, or "". It is "" for a file of which nobody expects any.
  * @property {boolean} [unreadable] the browser cannot show or play the file
+ * @property {boolean} [blank] the picture has too little detail for any code
  */
 
 /** Videos take turns, because a phone can decode only a few at once. @type {Promise<unknown>} */
@@ -46,6 +47,13 @@ export async function kindOf(file) {
     mayBeRecording && (await import("./tracks.js").then(({ tracksOf }) => tracksOf(file)).catch(() => null));
   if (!tracks) return { isVideo: isNamedVideo(file), soundType: "" };
   return { isVideo: tracks.video > 0, soundType: tracks.video > 0 ? "" : tracks.soundType };
+}
+
+/** Reports whether this browser can read a picture. @param {File} file */
+async function canShow(file) {
+  const preview = await previewOf(file).catch(() => null);
+  preview?.close();
+  return preview !== null;
 }
 
 /** Some browsers resist fingerprinting by giving scripts noise or a blank in place of what a canvas shows. */
@@ -106,6 +114,8 @@ export async function codesOf(file, role, progress, signal) {
   const unreadable = file.type.startsWith("image/");
   if (unreadable && (await failedSelfCheck(file)))
     return { code: "", list: [], video: false, caution: text("js.code.faulty") };
+  if (unreadable && (await canShow(file)))
+    return { code: "", list: [], video: false, caution: text("js.code.image.plain"), blank: true };
   if (file.type === "application/pdf") return { code: "", list: [], video: false, caution: text("js.code.pdf") };
   return { code: "", list: [], video: false, caution: unreadable ? text("js.code.image") : "", unreadable };
 }

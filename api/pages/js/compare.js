@@ -1,14 +1,18 @@
 // The share page: compares a reader's copy with the file that the page is about. The copy is never sent.
 import "./buttons.js";
+import { aboutDocument } from "./answer.js";
 import { kindOf } from "./codes.js";
 import { element, find, say } from "./dom.js";
 import { sendsOnlyHash } from "./exact.js";
 import { onFiles } from "./files.js";
 import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
-import { showResults } from "./results.js";
+import { restoreResults, showResults } from "./results.js";
 
-/** @typedef {"same" | "alike" | "different" | "no-difference" | "part" | "crop" | "possibly" | "unsent" | "unheard" | "other"} Outcome */
+/**
+ * @typedef {"same" | "alike" | "different" | "no-difference" | "mirrored" | "part" | "crop" | "possibly" | "unsent"
+ *   | "unheard" | "other"} Outcome
+ */
 
 /** @type {Record<string, Outcome>} the outcome for each kind of good match in the node's answer */
 const OUTCOMES = { copy: "no-difference", differs: "different", part: "part", crop: "crop", alike: "alike" };
@@ -35,6 +39,7 @@ async function likenessOf(file, own, askDomain) {
   const domain = new URLSearchParams(location.search).get("domain");
   const mayBeCrowdedOut = !match && own.querySelector("[data-alike]");
   if (domain && mayBeCrowdedOut) match = (await askDomain(domain).catch(() => own)).querySelector(selector);
+  if (match?.matches("[data-match=copy][data-mirrored]")) return "mirrored";
   if (match) return OUTCOMES[match.getAttribute("data-match") ?? ""] ?? "possibly";
   if (sendsOnlyHash()) return "unsent";
   return (await kindOf(file)).soundType ? "unheard" : "other";
@@ -44,18 +49,22 @@ async function likenessOf(file, own, askDomain) {
 function compare(files) {
   const original = find("#results").dataset.hash;
   showResults(files, async (file, hash, status) => {
-    const own = await aboutFile(file, hash, status);
+    const own = await aboutDocument(file, hash, status);
     if (!original) return own; // the page is about somebody else's copy
+    const isClaimOrProof = !own.matches(".reading");
+    if (isClaimOrProof && hash !== original) return own;
     const askDomain = (/** @type {string} */ domain) => aboutFile(file, hash, status, domain);
     const outcome = hash === original ? "same" : await likenessOf(file, own, askDomain);
     const answer = [element("p", "eyebrow", ...say("js.compare.own")), own];
     // A match must not be read before the answer, which may be a denial that the page does not show.
-    if (outcome === "same" || outcome === "no-difference") return element("div", "", ...answer, outcomeBox(outcome));
+    const isMatch = ["same", "no-difference", "mirrored"].includes(outcome);
+    if (isMatch) return element("div", "", ...answer, outcomeBox(outcome));
     return element("div", "", outcomeBox(outcome), ...answer);
   });
 }
 
 if (document.querySelector("#files")) {
+  restoreResults();
   onFiles(compare);
   onPaste(compare);
 }

@@ -62,7 +62,7 @@ function outcomeOf({ id, role }, result) {
   }
   if (role && result.outcome !== "no-difference" && result.caveat !== "shared-part") return "";
   const share = result.frame ? result.frame.width * result.frame.height : 0;
-  return `${id}:${result.caveat ?? result.outcome}:${share.toFixed(3)}`;
+  return `${id}:${result.caveat ?? result.outcome}:${share.toFixed(3)}${result.mirrored ? "~mirrored" : ""}`;
 }
 
 /**

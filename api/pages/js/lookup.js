@@ -5,7 +5,7 @@ import { isPrivate } from "./document.js";
 import { find, plainText } from "./dom.js";
 import { onFiles } from "./files.js";
 import { onPaste } from "./paste.js";
-import { showResults } from "./results.js";
+import { restoreResults, showResults } from "./results.js";
 import { onShared } from "./sharetarget.js";
 
 const searchBox = /** @type {HTMLInputElement} */ (find("#q"));
@@ -57,6 +57,7 @@ document.addEventListener("drop", (event) => {
 find("form").addEventListener("submit", (event) => {
   if (takePrivate(searchBox.value)) event.preventDefault();
 });
+if (restoreResults()) makeRoom();
 onFiles(lookUp);
 onPaste(lookUp);
 onShared(lookUp, search);

@@ -3,7 +3,10 @@
 // It is a classic script for other people's pages. It sets no markup and no style attribute, so their policies allow it.
 (() => {
   /** @typedef {{text: string, name?: boolean, domain?: string}[]} Sentence */
-  /** @typedef {{says: Sentence, since: string, standing: string, context: string, ended: Sentence}} Statement */
+  /**
+   * @typedef {{says: Sentence, since: string, standing: string, context: string, ended: Sentence,
+   *   reason?: Sentence}} Statement
+   */
   /**
    * @typedef {{state: string, colour: string, icon: string, headline: Sentence, cautions: Sentence[], caveat: string,
    *   bylines: Sentence[], others?: string, statements: Statement[],
@@ -41,7 +44,7 @@ code b { display: inline-block; font-size: 1.1em }
 h2 code { font-size: .6em }
 h2 code b { padding: 0 .25em; border-radius: .25em; background: #8883; font-size: 1.5em }
 p { margin: 12px 0 0; overflow: clip }
-small, .said > q[dir] { display: block }
+small, .said > :is(q[dir], b, span) { display: block }
 .said { padding-inline-start: 12px; border-inline-start: 3px solid #8888 }
 .caution { padding: 8px 12px; border-radius: 8px; background: #fff1d0; color: #3d2a00 }
 .end { display: flex; justify-content: space-between; align-items: center; gap: 16px; margin-top: 16px }
@@ -90,8 +93,11 @@ small, .said > q[dir] { display: block }
       ...additions.flatMap((added) => [element("p", {}, element("b", {}, ...sentence(added.says))), ...added.cautions.map(caution)]),
       ...reading.bylines.map((byline) => element("p", {}, ...sentence(byline))),
       element("p", {}, reading.caveat, " ", reading.others ?? ""),
-      ...reading.statements.map((s) => element("p", { className: "said" }, ...sentence(s.ended.length ? s.ended : s.says),
-        s.context && !s.ended.length ? element("q", { dir: "auto" }, s.context) : "",
+      ...reading.statements.map((s) => element("p", { className: "said" },
+        s.ended.length ? element("b", {}, ...sentence(s.ended)) : "",
+        ...sentence(s.says),
+        s.context ? element("q", { dir: "auto" }, s.context) : "",
+        s.reason ? element("span", {}, ...sentence(s.reason)) : "",
         element("small", {}, `${s.since} · ${s.standing}`))),
       element("p", {}, element("small", {}, words[note])),
       notice ? element("p", {}, element("small", {}, notice, " ", link(words["language.english"], "en"))) : "",

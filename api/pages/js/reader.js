@@ -37,6 +37,7 @@ import { Domains, mentioned, OwnMirror, verifyAnswer } from "./verify.js";
  * @property {string} match such as "exact", "copy", "differs" or "alike"
  * @property {string} [extent] the part of your file on which the match rests, such as "first-frame" or "scene"
  * @property {boolean} [otherFile] its speaker claims your exact file, so this is about a look-alike
+ * @property {boolean} [mirrored] your picture is a mirror image of that file
  * @property {number} [share] how much of your picture was compared, up to 1
  * @property {{frames?: Track, sound?: Track}} [tracks] for a recording, with up to four differences in each
  * @property {import("./mir/client.js").Assertion} assertion

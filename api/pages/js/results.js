@@ -2,6 +2,7 @@
 import { element, find, say } from "./dom.js";
 import { hash, nameOf, progressOf } from "./files.js";
 import { failed } from "./record.js";
+import { recall, remember } from "./revisit.js";
 import { thumbnail } from "./thumbnail.js";
 
 /** @typedef {(file: File, hash: string, status: import("./record.js").Status) => Promise<HTMLElement>} Answer */
@@ -19,14 +20,28 @@ async function answerFor(file, waiting, answer) {
   return answer(file, sum, (...shown) => waiting.replaceChildren(...shown));
 }
 
-/** A new page would have lost the file, so the links to other languages lead to its answer. @param {Element} shown */
-function keepOnSwitch(shown) {
-  const page = shown.querySelector(".page a");
-  if (!(page instanceof HTMLAnchorElement)) return;
-  for (const link of document.querySelectorAll(":is(header, footer) a[hreflang]")) {
-    const address = new URL(page.href);
-    address.searchParams.set("lang", String(link.getAttribute("hreflang")));
-    link.setAttribute("href", address.href);
+/** The links to other languages, each with the address that the node gave it. */
+const languageLinks = [...document.querySelectorAll(":is(header, footer) a[hreflang]")].map((link) => ({
+  link,
+  original: String(link.getAttribute("href")),
+}));
+
+/**
+ * A new page would have lost the file, so the links to other languages lead to the page of the latest answer.
+ * No page has a rejection, the document around a claim, or the answers about several files.
+ */
+function keepOnSwitch() {
+  const latest = document.querySelector("#results > .result");
+  const hasPage = latest?.matches("[data-alone]") && !latest.querySelector("[data-rejected], .linked");
+  const page = hasPage ? latest?.querySelector(".page a") : null;
+  for (const { link, original } of languageLinks) {
+    if (page instanceof HTMLAnchorElement) {
+      const address = new URL(page.href);
+      address.searchParams.set("lang", String(link.getAttribute("hreflang")));
+      link.setAttribute("href", address.href);
+    } else {
+      link.setAttribute("href", original);
+    }
   }
 }
 
@@ -48,8 +63,10 @@ function resultOf(file, answer) {
   const show = async () => {
     const shown = await answerFor(file, waiting, answer).catch(failed);
     waiting.replaceWith(shown);
-    keepOnSwitch(shown);
+    result.dataset.time = String(Date.now());
+    keepOnSwitch();
     keepOneMainButton();
+    remember(find("#results"));
     if (document.activeElement === result) result.scrollIntoView({ block: "nearest" });
     find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
   };
@@ -57,6 +74,7 @@ function resultOf(file, answer) {
   // An answer sends this event when the reader has agreed to a wider search.
   result.addEventListener("lookagain", () => {
     result.replaceChildren(title, waiting);
+    delete result.dataset.time;
     result.focus();
     queue = queue.then(show);
   });
@@ -67,5 +85,17 @@ function resultOf(file, answer) {
 export function showResults(files, answer) {
   const results = files.map((file) => resultOf(file, answer));
   find("#results").prepend(...results);
+  results[0]?.toggleAttribute("data-alone", files.length === 1);
   results[0]?.focus();
+  keepOnSwitch();
+}
+
+/** Shows the answers again if the reader has come back to this page, and reports whether there are any. */
+export function restoreResults() {
+  const results = recall();
+  if (results.length === 0) return false;
+  find("#results").append(...results);
+  keepOnSwitch();
+  keepOneMainButton();
+  return true;
 }

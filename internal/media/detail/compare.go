@@ -28,6 +28,9 @@ type Result struct {
 	CutOff float64 `json:"-"`
 	// Excess is the worst cell's score as a multiple of what is tolerated, for the same outcomes.
 	Excess float64 `json:"-"`
+	// Mirrored means that the copy is a mirror image of the signed picture, for the same outcomes. It can
+	// go either way for a symmetrical picture.
+	Mirrored bool `json:"-"`
 	// Regions are where the copy differs, from the top down.
 	Regions []Box `json:"regions,omitempty"`
 
@@ -174,6 +177,7 @@ func (c *Code) judge(a *aligned, t tolerance) Result {
 	peak := t.peak(usual, a.pixels)
 	r := Result{Outcome: NoDifference, Frame: a.frame.clipped(), Covered: float64(seen) / float64(len(scores))}
 	r.limit = peak
+	r.Mirrored = a.mirrored
 	changed := make([]bool, len(scores))
 	for cell, score := range scores {
 		if a.seen[cell] {

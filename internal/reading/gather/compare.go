@@ -39,6 +39,7 @@ func (f *File) compare(hash string, found *Found) error {
 		}
 		m.Compared = client.Comparison(c.Comparison())
 		m.ComparedShare = c.Frame.Width * c.Frame.Height
+		m.ComparedMirrored = c.Mirrored
 		settled[issuer] = settled[issuer] || m.Compared == client.ComparedNoDifference
 		found.Compared = append(found.Compared, c)
 	}

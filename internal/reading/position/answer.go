@@ -150,6 +150,9 @@ type Said struct {
 	// Share is how much of the reader's picture was compared with that file, up to 1. It is 0 if there
 	// was no comparison.
 	Share float64 `json:"share,omitzero"`
+	// Mirrored means that this comparison has found the two pictures to be mirror images of each other. It
+	// is never set for a weak match, and does not affect the order of the statements.
+	Mirrored bool `json:"mirrored,omitzero"`
 	// Tracks says what was compared of a recording, and which of its seconds differ.
 	Tracks client.Tracks `json:"tracks,omitzero"`
 	// Uncompared means that the speaker has further similar files, which were not compared. That is why

@@ -13,7 +13,13 @@ import (
 )
 
 // This file writes and reads the outcome of a match in a link (sharelink.Question). The tracks of a
-// recording come last (trackstext.go).
+// recording come last (trackstext.go), and so does the mark of a mirrored picture.
+
+// mirroredMark follows the outcome for a mirror image, in a link and in a page's report of a comparison.
+const mirroredMark = "~mirrored"
+
+// IsMirrored reports whether a link's or a page's value says that the copy is a mirror image.
+func IsMirrored(value string) bool { return strings.Contains(value, mirroredMark) }
 
 // Grounds returns the statements on which the first screen rests: those with a sentence, or else the
 // similar one because of which it does not say "nothing".
@@ -49,9 +55,13 @@ func (a *Answer) Question() sharelink.Question {
 			continue
 		}
 		named[file] = true
+		outcome := s.linkSuffix(hasCrop) + formatTracks(s.Tracks)
+		if s.Mirrored {
+			outcome += mirroredMark
+		}
 		q.Matches = append(q.Matches, sharelink.Match{
 			Statement: strings.TrimPrefix(s.Assertion.ID, "assertion_"),
-			Outcome:   s.linkSuffix(hasCrop) + formatTracks(s.Tracks), Differs: s.Match == MatchDiffers,
+			Outcome:   outcome, Differs: s.Match == MatchDiffers,
 		})
 		q.Extent, q.Extras = string(a.Extent), strings.Join(a.Extras.Names(), ",")
 	}
@@ -99,6 +109,7 @@ var linkSuffix = lazyregexp.New(`-(?P<match>copy|related|layout|part|crop|overla
 func NoteLinked(m *client.Match, linked sharelink.Match) {
 	like, tracks := CutTracks(linked.Outcome)
 	m.Tracks = tracks
+	m.ComparedMirrored = IsMirrored(linked.Outcome)
 	if m.Tracks.Frames.Outcome != "" || m.Tracks.Sound.Outcome != "" {
 		m.Matched = client.MatchedSound // so that the signed type tells a video from sound
 	}

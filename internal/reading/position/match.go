@@ -89,6 +89,7 @@ func withholdDifferences(findings []Finding, similar *client.Similar) {
 	}
 	for _, s := range withheld {
 		s.Match, s.Share = MatchOverlap, 0
+		s.Mirrored = false
 		s.Uncompared = true
 	}
 }

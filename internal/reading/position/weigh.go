@@ -113,6 +113,7 @@ func (a *Answer) list() (good, weak []Finding) {
 		}
 		if m != nil {
 			f.said.Match, f.said.Share = matchOf(m)
+			f.said.Mirrored = m.ComparedMirrored && f.said.Share > 0
 			f.said.applyTracks(a.Evidence.Similar)
 		}
 		all = append(all, f)
@@ -157,6 +158,7 @@ func shareComparisons(similar []Finding) {
 			if same && !isCompared(to) && isCompared(from) && !from.hasWeakerKey(to) {
 				to.said.Match, to.said.Share = from.said.Match, from.said.Share
 				to.said.Tracks, to.said.Extent = from.said.Tracks, from.said.Extent
+				to.said.Mirrored = from.said.Mirrored
 				to.said.sharedFrom = cmp.Or(from.said.sharedFrom, from.said.Found)
 			}
 		}

@@ -32,6 +32,8 @@ func (v voice) readBadge(badge inquiry.Badge, node string) *Reading {
 		a := &l.Assertions[slices.IndexFunc(l.Assertions, func(a client.Assertion) bool { return a.ID == s.ID })]
 		if Rank(a) != byDomain || position.DuringTheft(a) || own == "" && a.Issuer.Status == protocol.IssuerSuspended {
 			s.Says, s.Context = v.says(a), ""
+		} else if a.Revoked && a.RevocationReason != "" && !a.RevocationKeyStolen { // a thief gets no say
+			s.Reason = Sentence{{Text: v.text("fact.reason") + ": "}, {Text: a.RevocationReason, Name: true}}
 		}
 		if a.Withheld != nil && !isWithheld(a) {
 			s.Says = v.say("withheld.badge", s.Says, a.Withheld.By)

@@ -25,7 +25,11 @@ func IssuerCautions(i *client.Issuer) []Sentence {
 // cautionsAbout returns the cautions under a statement's sentence. A domain's youth is not among them,
 // since addRecent mentions it.
 func (v voice) cautionsAbout(s *position.Said) []Sentence {
-	return v.wordCautions(s.Assertion, s.Cautions)
+	cautions := v.wordCautions(s.Assertion, s.Cautions)
+	if s.Mirrored {
+		cautions = append(cautions, v.say("match.mirrored"))
+	}
+	return cautions
 }
 
 func (v voice) wordCautions(a *client.Assertion, codes []position.Caution) (cautions []Sentence) {

@@ -60,6 +60,8 @@ func copyKey(s *position.Said) string {
 		return "method.copy.page"
 	case s.Assertion.Signed.ArtifactMimeType == "image/gif":
 		return "method.copy.frame"
+	case s.Mirrored: // a caution has named that difference
+		return "method.copy.mirrored"
 	case s.Label == "edited": // the usual words would seem to contradict the label
 		return "method.copy.edited"
 	}

@@ -64,7 +64,7 @@ func (w wording) listAlike(r *Reading) (all []Likeness) {
 	for _, s := range w.inListOrder(false) {
 		like := Likeness{
 			Statement: w.statementOf(s), Hash: s.File, Weak: s.Match.Weak(), Detail: detailOf(s.Found),
-			Match: string(s.Match),
+			Match: string(s.Match), Mirrored: s.Mirrored,
 		}
 		like.Plain = like.Statement
 		how := w.howAlike(w.Evidence.Similar, s.Found)

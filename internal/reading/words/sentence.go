@@ -131,18 +131,28 @@ func (w wording) stillStates(withdrawn *position.Said) bool {
 // isKnown is false for a type that is newer than this version.
 func isKnown(t protocol.AssertionType) bool { return slices.Contains(protocol.AssertionTypes(), t) }
 
-func (v voice) aboutExactFile(s *position.Said, who Sentence) Sentence {
+func (w wording) aboutExactFile(s *position.Said, who Sentence) Sentence {
 	switch a := s.Assertion; {
 	case a.Revoked && position.Disowned(a):
-		return v.sentence("state.withdrawn.disowned", who, v.Date(a.RevokedAt))
+		return w.sentence("state.withdrawn.disowned", who, w.Date(a.RevokedAt))
 	case a.Revoked:
-		return v.sentence("state.withdrawn."+ending(a.Revocation), who, v.Date(a.RevokedAt))
+		return w.sentence(w.withdrawalKey(s), who, w.Date(a.RevokedAt))
 	case s.Label != "":
-		return v.sentence("state.label."+s.Label, who)
+		return w.sentence("state.label."+s.Label, who)
 	case s.State() == position.StateDescribed && isKnown(a.Type):
-		return v.sentence("state.described."+string(a.Type), who)
+		return w.sentence("state.described."+string(a.Type), who)
 	}
-	return v.sentence("state."+string(s.State()), who)
+	return w.sentence("state."+string(s.State()), who)
+}
+
+// withdrawalKey returns the key of the text about an ended statement on the exact file. The text says so
+// if a claim or a denial was withdrawn, unless the answer shows another one that still stands.
+func (w wording) withdrawalKey(s *position.Said) string {
+	key := "state.withdrawn." + ending(s.Assertion.Revocation)
+	if ofType := key + "." + string(s.Assertion.Type); Has(ofType) && !w.stillStates(s) {
+		return ofType
+	}
+	return key
 }
 
 // caveatOfMatch says what the match of a similar file does not show. The sentence about a mere

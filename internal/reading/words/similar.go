@@ -16,6 +16,8 @@ type Likeness struct {
 	Detail string
 	// Match says how well that file matches: copy, differs, part, crop, alike, related, layout or overlap.
 	Match string
+	// Mirrored means that the two pictures are mirror images of each other.
+	Mirrored bool
 }
 
 // ReadSimilar is Read with the answer by content code. It also returns all that is said about similar

@@ -14,13 +14,14 @@ import (
 type Statement struct {
 	ID       string     `json:"id"`
 	Says     Sentence   `json:"says"`
-	Name     string     `json:"-"`        // the name that the issuer chose
-	Context  string     `json:"context"`  // the issuer's own words, if it signed them
-	Since    string     `json:"since"`    // when a log recorded it; "" if that is not known
-	Dated    string     `json:"-"`        // the time that its signer wrote, which may be any; "" for none
-	Standing string     `json:"standing"` // who the issuer is known to be
-	Evidence string     `json:"evidence"` // how we know that it said this
-	Ended    Sentence   `json:"ended"`    // empty while it is active
+	Name     string     `json:"-"`                // the name that the issuer chose
+	Context  string     `json:"context"`          // the issuer's own words, if it signed them
+	Since    string     `json:"since"`            // when a log recorded it; "" if that is not known
+	Dated    string     `json:"-"`                // the time that its signer wrote, which may be any; "" for none
+	Standing string     `json:"standing"`         // who the issuer is known to be
+	Evidence string     `json:"evidence"`         // how we know that it said this
+	Ended    Sentence   `json:"ended"`            // empty while it is active
+	Reason   Sentence   `json:"reason,omitempty"` // why it ended; only a badge has this, since it has no Facts
 	Cautions []Sentence `json:"-"`
 	Facts    []Fact     `json:"-"`
 	Domain   string     `json:"-"` // the checked domain that the issuer held; "" for none

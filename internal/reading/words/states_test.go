@@ -123,7 +123,9 @@ func TestStates(t *testing.T) {
 		{"a.test DISPUTE against-c, c.test METHOD older", words.Disagree, "c.test says how this file was made|a.test disputes"},
 		{"a.test METHOD older, b.test NOT_ISSUED_BY", words.Described, "a.test says how this file was made|b.test says this file is not"},
 		{"a.test ISSUED_BY superseded", words.Withdrawn, "a.test replaced"},
-		{"a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew its statement on 4 March 2026"},
+		{"a.test ISSUED_BY revoked", words.Withdrawn, "a.test withdrew its statement on 4 March 2026, and no longer claims this file []"},
+		{"a.test NOT_ISSUED_BY revoked", words.Withdrawn, "a.test withdrew its denial of this file on 4 March 2026 []"},
+		{"a.test METHOD revoked", words.Withdrawn, "a.test withdrew its statement on 4 March 2026 []"},
 		{"a.test INTENT, b.test ISSUED_BY revoked", words.Described, "a.test says what this file is for"},
 		{"a.test TRANSFORMED_BY", words.Version, "a.test says there is another version"},
 
@@ -164,7 +166,7 @@ func TestStates(t *testing.T) {
 		{"a.test ISSUED_BY namesake", words.Theirs, "a.test says this file is theirs [a.test is not other.test, which was verified earlier"},
 		{"a.test ISSUED_BY namesake late", words.Theirs, "a.test says this file is theirs [a.test is not other.test, although the two are easy to confuse. This server cannot tell"},
 		{"a.test ISSUED_BY stolen", "disowned", "Someone using a key reported as stolen from a.test says this file is theirs [a.test reports that the signing key was stolen"},
-		{"a.test ISSUED_BY revoked by-thief", words.Withdrawn, "a.test withdrew its statement on 4 March 2026 [The key that signed the withdrawal has been reported"},
+		{"a.test ISSUED_BY revoked by-thief", words.Withdrawn, "a.test withdrew its statement on 4 March 2026, and no longer claims this file [The key that signed the withdrawal has been reported"},
 		{"a.test ISSUED_BY reported by-thief", words.Theirs, "a.test says this file is theirs [A withdrawal was recorded on 4 March 2026"},
 		{"a.test ISSUED_BY namesake older", words.Theirs, "a.test says this file is theirs []"},
 
@@ -288,6 +290,21 @@ func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 		badge, _ := json.Marshal(words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, site), "node.example"))
 		if got := string(badge); strings.Contains(got, "Chosen") || strings.Contains(got, "Own") != own {
 			t.Errorf("on %q: %s", site, got)
+		}
+	}
+}
+
+func TestABadgeQuotesOnlyADomainsOwnReasonForAWithdrawal(t *testing.T) {
+	for statement, want := range map[string]bool{
+		"a.test ISSUED_BY revoked":          true,
+		"a.test ISSUED_BY revoked by-thief": false,
+		"x ISSUED_BY unverified revoked":    false,
+	} {
+		l := client.Lookup{Assertions: said(statement)}
+		l.Assertions[0].RevocationReason = "Too early"
+		badge, _ := json.Marshal(words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, ""), "node.example"))
+		if got := strings.Contains(string(badge), "Too early"); got != want {
+			t.Errorf("the badge of %q has the reason: %t, want %t", statement, got, want)
 		}
 	}
 }

@@ -19,7 +19,7 @@ const ffmpeg = (args) => run("ffmpeg", "-v", "error", ...args.split(" "));
 const attempt = (...args) => spawnSync(process.env.PROGRAM, args, { cwd: files, encoding: "utf8" }).stdout.trim();
 
 draw("../../../internal/media/extent/testdata/files.py", SEED);
-draw("pictures.py", "stolen", "sold", "moved", "reused", "speech", "interview");
+draw("pictures.py", "stolen", "sold", "moved", "reused", "speech", "interview", "quay");
 
 /** Returns a desk whose domain publishes its key. */
 function anchoredDesk(name, domain) {
@@ -98,6 +98,19 @@ test("a browser names the first frame too", async () => {
   await commandSays(["still.png"], ["This looks like", "company.test has published"]);
   await lookUp("webp-changed.webp");
   await screenSays("webp-changed", [LIMITS["first-frame"]]);
+});
+
+test("a mirrored picture is found, and is called mirrored", async () => {
+  const published = "This looks like a picture that company.test has published";
+  const id = says(company, "quay", "ISSUED_BY");
+  ffmpeg("-i quay.png -q:v 3 quay-plain.jpg -vf hflip -q:v 3 quay-mirrored.jpg");
+  const mirrored = ["The two pictures are mirror images of each other.", "No other difference was found."];
+  await everybodySees("quay-mirrored.jpg", { match: "copy", mirrored: true }, published, ...mirrored);
+  await everybodySees("quay-plain.jpg", { match: "copy", mirrored: undefined }, published, "No difference was found.");
+
+  await phone.goto(`/a/${id}`);
+  await phone.locator("#files").setInputFiles(join(files, "quay-mirrored.jpg"));
+  assert.equal(await phone.locator(".compared h2").innerText(), "Your copy is a mirror image of this file.");
 });
 
 /** Films a picture, and makes a fake of that video with a small change. */

@@ -19,6 +19,7 @@ letter.save("letter.png")
 letter.save("saved-again.png", compress_level=1)
 letter.paste((250, 250, 250), (560, 800, 576, 816))
 letter.save("letter.jpg", quality=70)
+Image.new("RGB", (640, 480), "white").save("white.png")
 clouds = lambda n: Image.frombytes("L", (n, n), random.randbytes(n * n)).resize((750, 400), Image.BICUBIC)
 Image.blend(clouds(12), clouds(50), 0.3).convert("RGB").save("view.jpg")
 Image.open("view.jpg").save("view.png")
@@ -67,6 +68,17 @@ test("a picture that lacks some of its pixels gets no codes", async (t) => {
     await page.locator("#files").setInputFiles(join(files, name));
     await see(page, "take a screenshot, and look that up too");
   }
+});
+
+test("a blank picture has too little detail, and is not called unreadable", async (t) => {
+  const context = await newBrowser();
+  t.after(() => context.close());
+  const page = await context.newPage();
+  await page.goto(site);
+  await page.locator("#files").setInputFiles(join(files, "white.png"));
+  const answer = await page.locator(".result .headline").innerText();
+  assert.match(answer, /This picture shows too little detail to search for copies of it/);
+  assert.doesNotMatch(answer, /could not read|screenshot|may find more/);
 });
 
 test("a canvas that flips some lowest bits, as Brave's does, leaves a letter's code alone", async (t) => {

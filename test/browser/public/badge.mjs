@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { enter, look, see, site, tabTo } from "../harness.mjs";
-import { disputed, open, photo, strange, unknown } from "./records.mjs";
+import { disputed, open, photo, replaced, strange, unknown } from "./records.mjs";
 
 const script = `${site}/js/mir-badge-overlay.js`;
 const layouts = `div { position: relative; width: 270px } .scaled { scale: .6 } .cropped { height: 80px; overflow: hidden }
@@ -64,6 +64,15 @@ test("badges stand on a page of another origin", async (t) => {
   await enter(page.getByRole("button", { name: "is not theirs" }));
   assert.doesNotMatch(await page.getByRole("dialog").textContent(), /WWW/); // the stranger's name, context and scope
   assert.equal(await page.locator("mir-badge").count(), 2);
+});
+
+test("the dialog says which statement has ended, and why", async (t) => {
+  const { page, release } = await newspaper(t, image(`data-mir-badge="${replaced.hash}"`));
+  release();
+  await enter(page.getByRole("button", { name: "no longer claims this file" }));
+  const statements = await page.getByRole("dialog").locator(".said").allInnerTexts();
+  const withdrawn = /withdrew this statement .*\n.*published this file\nA draft\nWhy it ended: Published too early/;
+  assert.match(statements.join("\n\n"), withdrawn);
 });
 
 test("an image of the page's own origin is hashed", async (t) => {

@@ -10,6 +10,7 @@ import "./complete.mjs";
 import "./identity.mjs";
 import "./directory.mjs";
 import "./claims.mjs";
+import "./moving.mjs";
 import "./glance.mjs";
 import "./module.mjs";
 import "./status.mjs";

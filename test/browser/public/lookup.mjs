@@ -15,7 +15,7 @@ test("a reader looks up files, and verifies one", async (t) => {
   await see(page, "This file is empty");
   await see(page, "empty\ufffdgpj.exe");
   const headlines = await page.locator(".result h2").allTextContents();
-  assert.match(headlines.join("|"), /^harbour.test says this file is theirs\|This exact file is not on record.*\|northlight.test withdrew .* on \d+ \w+ \d{4}$/);
+  assert.match(headlines.join("|"), /^harbour.test says this file is theirs\|This exact file is not on record.*\|northlight.test withdrew .* on \d+ \w+ \d{4}, and no longer claims this file$/);
   assert(requests.every((r) => r.method() === "GET" && !r.url().includes("harbour")), "a file or its name was sent");
 
   let size = 0;
@@ -23,7 +23,7 @@ test("a reader looks up files, and verifies one", async (t) => {
     size += gzipSync(await (await fetch(url, { headers: { Accept: "text/html" } })).arrayBuffer()).length;
   }
   t.diagnostic(`the page has ${size} bytes gzipped`);
-  assert(size < 62_000, `the page has ${size} bytes gzipped, want fewer than 62,000`);
+  assert(size < 64_000, `the page has ${size} bytes gzipped, want fewer than 64,000`);
 
   // The first result comes right after one line for another file, on the screen and in the tab order.
   for (const width of [1280, 320]) {

@@ -24,6 +24,7 @@ import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
  * @property {number} [covered] the share of the signed picture that was compared
  * @property {number} [cutOff] the largest share of its width or height that lies beyond one edge of the copy
  * @property {number} [excess] the worst cell's score as a multiple of what is tolerated
+ * @property {boolean} [mirrored] the copy is a mirror image of the signed picture
  * @property {number} [limit] the score above which a cell differs
  * @property {Plane[]} [excesses] of each cell of a video's signed frame, for recurrenceOf
  * @property {Box[]} regions where the copy differs
@@ -170,7 +171,8 @@ export function judge(code, aligned, tolerance = IN_PICTURE) {
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
   const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
   const covered = seen.length / scores.length;
-  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, limit: peak, regions };
+  const { mirrored } = aligned;
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, mirrored, limit: peak, regions };
 }
 
 /**

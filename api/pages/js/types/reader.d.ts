@@ -107,6 +107,10 @@ export type Said = {
      */
     otherFile?: boolean;
     /**
+     * your picture is a mirror image of that file
+     */
+    mirrored?: boolean;
+    /**
      * how much of your picture was compared, up to 1
      */
     share?: number;
