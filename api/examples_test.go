@@ -8,7 +8,8 @@ import (
 )
 
 func TestTheDemosCaptionsAreTranslated(t *testing.T) {
-	folder := fstest.MapFS{"1-original-photo.jpg": {Data: []byte("a picture")}, "2-harbour.jpg": {Data: []byte("another")}}
+	picture := &fstest.MapFile{Data: []byte("a picture")}
+	folder := fstest.MapFS{"1-original-photo.jpg": picture, "2-harbour.jpg": picture}
 	f := newFixture(t, func(s *setup) { s.api.Examples = folder })
 	answered(t, "the Spanish page", f.get(t, "/?lang=es", "Accept", "text/html"), 200, ">Foto original<", ">Harbour<")
 }
