@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -122,27 +123,29 @@ func identifying(user string) string {
 // minEntropyBits is the protocol's minimum for hashing an ID without a secret (section 3).
 const minEntropyBits = 128
 
-// guessable reports whether an ID has less than minEntropyBits even if each character was random. Digits
-// count as hexadecimal, because a random ID may happen to have no letter.
+var (
+	idPart = lazyregexp.New(`[\pL\pN]+`)
+	// idWord matches a part of an ID that is probably a fixed word, as in gid://shop/Customer/4711.
+	idWord  = lazyregexp.New(`^(?:\p{Lu}?\p{Ll}{2,16}|\p{Lu}{3,16})$`)
+	hexPart = lazyregexp.New(`^[0-9a-fA-F]*$`)
+)
+
+// guessable reports whether an ID has less than minEntropyBits even if each character outside its words
+// was random. Digits count as hexadecimal, because a random ID may happen to have no letter.
 func guessable(user string) bool {
-	var characters, separators float64
-	alphabet := 16.0
-	for _, r := range strings.ToLower(user) {
-		switch {
-		case (r >= '0' && r <= '9') || (r >= 'a' && r <= 'f'):
-		case r >= 'g' && r <= 'z':
-			alphabet = max(alphabet, 36)
-		case r == '-' || r == '_':
-			separators++
-			continue
-		default:
-			alphabet = 95
+	var random strings.Builder
+	for _, part := range idPart.FindAllString(user, -1) {
+		if hexPart.MatchString(part) || !idWord.MatchString(part) {
+			random.WriteString(part)
 		}
-		characters++
 	}
-	if alphabet == 36 && user != strings.ToLower(user) { // base64url, in which the separators are digits
-		alphabet = 64
-		characters += separators
+	text := random.String()
+	characters, alphabet := utf8.RuneCountInString(text), 36.0
+	switch {
+	case hexPart.MatchString(text):
+		alphabet = 16
+	case text != strings.ToLower(text) && text != strings.ToUpper(text): // base64, whose signs count too
+		characters, alphabet = utf8.RuneCountInString(user), 64
 	}
-	return characters*math.Log2(alphabet) < minEntropyBits
+	return float64(characters)*math.Log2(alphabet) < minEntropyBits
 }
