@@ -310,3 +310,40 @@ func TestWhateverCreatesTheFolderKeepsItOutOfGit(t *testing.T) {
 		d.wantFiles("named-api-key", 1)
 	})
 }
+
+func TestARenamedFolderStillRefusesAnotherKeyAndCanBeTakenBack(t *testing.T) {
+	atShop(t, func(t *testing.T, d *desk) {
+		d.openShop("private")
+		d.must("admin issuer new Other --api-key-file other.key")
+		if err := os.Remove(".mir/.gitignore"); err != nil { // as an earlier release has left the folder
+			t.Fatal(err)
+		}
+		d.must("events send events.csv")
+		if !cli.Exists(".mir/.gitignore") {
+			t.Error("a write has left .mir without a .gitignore")
+		}
+
+		identity, err := os.ReadFile(cli.DefaultIdentity)
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.write(cli.DefaultIdentity, string(identity)+"\n") // like a renamed one, it is no longer the file that was recorded
+		plain := slices.Clone(d.env)
+		d.useKeyVariable("other.key")
+		d.expect(noTrouble, "events send events.csv", cli.ExitMisuse, "but "+cli.DefaultIdentity+" names")
+
+		d.env = plain
+		d.must("issuer api-key use .mir/issuer-api-key --identity " + cli.DefaultIdentity)
+		d.expect(noTrouble, "events send events.csv", 0, "Acting for shop.test")
+	})
+}
+
+func TestAnUncheckedVariableIsNotCalledTheIdentitys(t *testing.T) {
+	atShop(t, func(t *testing.T, d *desk) {
+		d.openShop("private")
+		d.must("admin issuer new Other --api-key-file other.key")
+		d.useKeyVariable("other.key")
+		d.refuse(http.StatusNotFound, "see /openapi.json", func(path string, _ []byte) bool { return path == "/api-key" })
+		d.expect(noTrouble, "watch test", 0, "Acting for the issuer of the API key")
+	})
+}

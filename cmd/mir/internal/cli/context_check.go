@@ -38,8 +38,23 @@ func (c *Context) checkAPIKey(node *Client) (*client.OwnAPIKey, error) {
 		return nil, nil //nolint:nilnil // see above
 	case key != nil && c.keyMustMatch() && !strings.EqualFold(key.IssuerID, c.IssuerID):
 		return nil, c.disagreement(node, key)
+	case key != nil && c.contradictsUnused(node, key):
+		return nil, Misuse(WithHint(
+			fmt.Sprintf("the API key in %s belongs to %s, but %s names %s", EnvAPIKey, cmp.Or(key.Domain, key.IssuerID),
+				c.File.path, Printable(c.File.unused.IssuerID)),
+			"Nothing was changed. To use that file, unset "+EnvAPIKey+". "+c.nearbyIdentity()))
 	}
 	return key, err
+}
+
+// contradictsUnused reports whether the key in the variable is not that of an identity in this folder which
+// does not count, such as one whose folder was renamed.
+func (c *Context) contradictsUnused(node *Client, key *client.OwnAPIKey) bool {
+	unused := c.File.unused
+	if unused == nil || c.APIKeyFrom != FromVariable || c.IssuerID != "" {
+		return false
+	}
+	return node.IsAt(unused.Node) && !strings.EqualFold(key.IssuerID, unused.IssuerID)
 }
 
 // checkGivenKey is checkAPIKey for a command that may only read. It spares the request if the key
@@ -118,11 +133,14 @@ func (c *Client) BeforeWriting() error {
 	switch {
 	case key != nil:
 		whom = cmp.Or(key.Domain, key.IssuerID)
-	case c.context.keyMustMatch():
+	case c.context.keyMustMatch() && c.context.APIKeyFrom != FromVariable: // an unchecked variable may be stale
 		whom = c.context.IssuerID
 	}
 	if _, said := c.contacts.announced.LoadOrStore(c.Base.Host, true); !said {
 		c.note("Acting for %s at %s.", whom, c.Base.Host)
+		if c.context.File.trusted { // an earlier release may have created the folder
+			_ = KeepOutOfGit(c.context.File.Folder()) // a read-only folder must not stop the command
+		}
 	}
 	return nil
 }

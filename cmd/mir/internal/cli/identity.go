@@ -32,6 +32,8 @@ type IdentityFile struct {
 	trusted bool  // written on this machine by this program
 	ignored bool  // the file does not count: it was found, not named, and was not written here
 	err     error // why it cannot be read
+	// unused is what an ignored file says, or nil. It chooses nothing, but can contradict MIR_API_KEY.
+	unused *IdentityFile
 }
 
 // readIdentity reads an identity. It is no error if one that was not named is missing.
@@ -58,11 +60,11 @@ func readIdentity(cmd *cobra.Command, path string, named bool) *IdentityFile {
 		return empty
 	}
 	f := &IdentityFile{path: path, named: named, trusted: isTrusted(cmd, path, data)}
+	err = strictjson.Unmarshal(data, f)
 	if !named && !f.trusted {
-		empty.ignored = true
+		empty.ignored, empty.unused = true, f
 		return empty
 	}
-	err = strictjson.Unmarshal(data, f)
 	if err == nil && (f.Node == "" || f.IssuerID == "") {
 		err = errors.New(`it needs "node" and "issuerId"`)
 	}
@@ -96,6 +98,29 @@ func identityAbove(cmd *cobra.Command) (folder, path string) {
 // Begin starts a new identity at a path that has no file yet. Write will record it as the user's
 // own.
 func (f *IdentityFile) Begin() { *f = IdentityFile{path: f.path, named: f.named, trusted: true} }
+
+// Adopt records an identity that the user has named as their own, as after its folder was renamed. It does
+// nothing if the file names a signing key outside its folder, because it may have come from somebody else.
+func (f *IdentityFile) Adopt(cmd *cobra.Command) error {
+	if f.trusted || (f.KeyFile != "" && !f.InFolder(f.KeyFile)) {
+		return nil
+	}
+	f.trusted = true
+	return f.Write(cmd)
+}
+
+// KeepOutOfGit gives the default folder of identities and keys a .gitignore, unless it has one. It leaves
+// any other folder alone.
+func KeepOutOfGit(folder string) error {
+	if folder != filepath.Dir(DefaultIdentity) {
+		return nil
+	}
+	err := atomicfile.CreateSecret(filepath.Join(folder, ".gitignore"), []byte("*\n"))
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	return err
+}
 
 // Path returns the path of the file, which need not exist.
 func (f *IdentityFile) Path() string { return f.path }

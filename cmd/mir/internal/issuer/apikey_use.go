@@ -49,6 +49,9 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 		return err
 	}
 	file, kept, err := id.installAPIKey(cmd, key, from)
+	if err == nil {
+		err = id.File.Adopt(cmd)
+	}
 	if err != nil {
 		return err
 	}

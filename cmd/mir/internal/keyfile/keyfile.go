@@ -16,7 +16,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
 	"mirnode/protocol"
@@ -47,11 +46,7 @@ func MakeFolder(dir string) error {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return err
 		}
-		err := atomicfile.CreateSecret(filepath.Join(dir, ".gitignore"), []byte("*\n"))
-		if errors.Is(err, fs.ErrExist) {
-			return nil
-		}
-		return err
+		return cli.KeepOutOfGit(dir)
 	}
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return cli.WithHint(fmt.Sprintf("there is no folder %s", dir), "Create it with: mkdir -p "+
