@@ -14,6 +14,14 @@ async function edit(page, address, fields) {
   await see(page, "Saved.");
 }
 
+/** Names a domain, and waits for its records. */
+async function nameDomain(page, domain) {
+  if (await page.getByText("Use another domain").count()) await steps.unfold(page, "Use another domain");
+  await steps.type(page, "Your domain", domain);
+  await steps.push(page, "Show the records");
+  await see(page, `_mir-verify.${domain}`);
+}
+
 test("a page that is out of date says what has happened", async (t) => {
   const founder = await found(t, "stale");
   const { page, fake } = founder;
@@ -49,20 +57,32 @@ test("a page that is out of date says what has happened", async (t) => {
 
   await t.test("to the domain", async () => {
     await page.bringToFront();
-    const nameDomain = async (domain) => {
-      await steps.unfold(page, "Use another domain");
-      await steps.type(page, "Your domain", domain);
-      await steps.push(page, "Show the records");
-      await page.waitForURL((url) => url.searchParams.get("domain") === domain);
-    };
     await steps.follow(page, "Domain and name");
-    await nameDomain("stael.test");
+    await nameDomain(page, "stael.test");
     await steps.follow(page, "Domain and name");
     await steps.push(page, "Check now");
     await see(page, "The DNS records of stale.test are in place. Your team has also begun a change to stael.test");
-    await nameDomain("stale.test");
+    await nameDomain(page, "stale.test");
+    await page.waitForURL(/domain=stale/);
     await steps.push(page, "Check now");
     await see(page, /^The DNS records of stale.test are in place.$/);
+  });
+
+  await t.test("to a key's record while another domain is awaited", async () => {
+    const second = await steps.arrive(t, "/sign", "desk@halfway.example");
+    await steps.makeIssuer(second, "Halfway");
+    await steps.makeKey(second, "Ed");
+    await nameDomain(second, "halfway.test");
+    const [token, key] = await steps.recordsMarked(second, "Not found yet");
+    steps.addRecords("halfway.test", [token]);
+    await steps.push(second, "Check now");
+    await see(second, "the record for your key has not been found yet");
+    await steps.follow(second, "Domain and name");
+    await nameDomain(second, "halfwya.test");
+    await steps.follow(second, "Domain and name");
+    steps.addRecords("halfway.test", [key]);
+    await steps.comeBack(second);
+    await see(second, "The DNS records of halfway.test are in place.");
   });
 
   await t.test("to the person's membership", async () => {

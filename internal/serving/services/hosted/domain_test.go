@@ -101,6 +101,24 @@ func TestAnAbandonedDomainIsNoLongerAwaited(t *testing.T) {
 	}
 }
 
+// Earlier versions stored every domain that an issuer had named.
+func TestOnlyTheLastStoredDomainIsAwaited(t *testing.T) {
+	f := newFakes(t)
+	h := f.open(t)
+	id, _ := create(t, h, "Gazette")
+	if _, err := h.StartDomain(t.Context(), id, "gazette.example"); err != nil {
+		t.Fatal(err)
+	}
+	before, after, found := strings.Cut(string(f.state[id]), `"pending":[`)
+	if !found {
+		t.Fatalf("the stored document has no pending domain: %s", f.state[id])
+	}
+	f.state[id] = []byte(before + `"pending":[{"domain":"typo.example","expires":"2999-01-01T00:00:00Z"},` + after)
+	if got := issuerOf(t, f.open(t), id).Pending; len(got) != 1 || got[0].Domain != "gazette.example" {
+		t.Errorf("after a restart, the issuer awaits %+v, want only gazette.example", got)
+	}
+}
+
 // TestExplain checks the advice for records that were set wrong.
 func TestExplain(t *testing.T) {
 	const domain = "shop.news.example"
