@@ -367,7 +367,8 @@ func TestAFileNameIsWrittenWithItsRecordAndSurvivesARestart(t *testing.T) {
 		}
 	}
 	wantName("")
-	if _, err := s.AppendRecords(t.Context(), []store.RecordToAppend{{Record: assertion, FileName: &name}}); err != nil {
+	named := []store.RecordToAppend{{Record: assertion, FileName: &name}}
+	if _, err := s.AppendRecords(t.Context(), named); err != nil {
 		t.Fatal(err)
 	}
 	wantName("a.jpg")

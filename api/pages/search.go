@@ -60,8 +60,9 @@ var (
 	linkToLog     = lazyregexp.New(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
 	linkToDomain  = lazyregexp.New(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
 	recordID      = lazyregexp.New(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
-	fileName      = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?|json|html?|txt|eml)$`)
-	hexDigits     = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
+	fileName      = lazyregexp.New(
+		`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?|json|html?|txt|eml)$`)
+	hexDigits = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
 )
 
 // ParseSearch tells what a text is. It never asks anybody, and never fetches an address.

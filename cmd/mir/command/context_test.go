@@ -327,7 +327,8 @@ func TestARenamedFolderStillRefusesAnotherKeyAndCanBeTakenBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		d.write(cli.DefaultIdentity, string(identity)+"\n") // like a renamed one, it is no longer the file that was recorded
+		// Like a renamed one, this is no longer the file that was recorded.
+		d.write(cli.DefaultIdentity, string(identity)+"\n")
 		plain := slices.Clone(d.env)
 		d.useKeyVariable("other.key")
 		d.expect(noTrouble, "events send events.csv", cli.ExitMisuse, "but "+cli.DefaultIdentity+" names")

@@ -21,6 +21,7 @@ var wholeQuestion = sharelink.Question{
 
 func TestALinkKeepsItsWholeQuestionHoweverItIsPassedOn(t *testing.T) {
 	link := wholeQuestion.Link("https://node.test")
+	described := "https://node.test/assertions?hash=" + strings.Replace(wholeQuestion.String(), "?", "&", 1)
 	inLike := strings.Index(link, "like=") + 20
 	for way, text := range map[string]string{
 		"by itself":                      link,
@@ -32,7 +33,7 @@ func TestALinkKeepsItsWholeQuestionHoweverItIsPassedOn(t *testing.T) {
 		"wrapped by a mail program":      "https://mail.test/?url=" + url.QueryEscape(link) + "&data=05",
 		"broken within its hash":         link[:40] + "\n" + link[40:],
 		"broken within a statement":      link[:inLike] + "\n" + link[inLike:],
-		"as for a video's description":   "https://node.test/assertions?hash=" + strings.Replace(wholeQuestion.String(), "?", "&", 1),
+		"as for a video's description":   described,
 		"after the hash on another line": wholeQuestion.ID + "\n" + link,
 	} {
 		if got := sharelink.QuestionIn(text, wholeQuestion.ID); !reflect.DeepEqual(got, wholeQuestion) {
@@ -59,7 +60,8 @@ func TestAQuestionNeverLosesAMatchSilently(t *testing.T) {
 		{[]string{many[0] + "0"}, sharelink.ErrCutOff},
 		{[]string{""}, sharelink.ErrCutOff},
 	} {
-		if err := sharelink.ParseQuestion(wholeQuestion.ID, url.Values{"like": c.likes}).Check(); !errors.Is(err, c.want) {
+		q := sharelink.ParseQuestion(wholeQuestion.ID, url.Values{"like": c.likes})
+		if err := q.Check(); !errors.Is(err, c.want) {
 			t.Errorf("Check() of the matches %q = %v, want %v", c.likes, err, c.want)
 		}
 	}

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/format/language"
-	"mirnode/internal/reading/inquiry"
 	"mirnode/internal/reading/words"
 	"mirnode/protocol"
 )
@@ -44,7 +42,7 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 	} {
 		l := &client.Lookup{Assertions: c.said, Coverage: &c.coverage}
 		similar, _ := words.ReadSimilar(l, &client.Similar{Code: "ISCC:EE"}, "node.test")
-		for _, r := range []*words.Reading{words.Read(l, "node.test"), words.In(language.English).ReadBadge(new(inquiry.Node).Badge(l, ""), "node.test"), similar} {
+		for _, r := range []*words.Reading{words.Read(l, "node.test"), badgeOn(l, ""), similar} {
 			var cautions string
 			for _, caution := range r.Cautions {
 				cautions += caution.String()

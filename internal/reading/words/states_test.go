@@ -287,7 +287,7 @@ func TestABadgeHasOnlyTheNameOfTheSitesOwnIssuer(t *testing.T) {
 	l := client.Lookup{Assertions: said("a.test ISSUED_BY, b.test DISPUTE, x DISPUTE unverified")}
 	l.Assertions[0].Issuer.Name, l.Assertions[2].Scope, l.Assertions[2].Signed.Context = "Own", "Chosen", "Chosen"
 	for site, own := range map[string]bool{"a.test": true, "www.a.test": true, "news.a.test": true, "nota.test": false, "": false} {
-		badge, _ := json.Marshal(words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, site), "node.example"))
+		badge, _ := json.Marshal(badgeOn(&l, site))
 		if got := string(badge); strings.Contains(got, "Chosen") || strings.Contains(got, "Own") != own {
 			t.Errorf("on %q: %s", site, got)
 		}
@@ -302,7 +302,7 @@ func TestABadgeQuotesOnlyADomainsOwnReasonForAWithdrawal(t *testing.T) {
 	} {
 		l := client.Lookup{Assertions: said(statement)}
 		l.Assertions[0].RevocationReason = "Too early"
-		badge, _ := json.Marshal(words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, ""), "node.example"))
+		badge, _ := json.Marshal(badgeOn(&l, ""))
 		if got := strings.Contains(string(badge), "Too early"); got != want {
 			t.Errorf("the badge of %q has the reason: %t, want %t", statement, got, want)
 		}
@@ -311,13 +311,13 @@ func TestABadgeQuotesOnlyADomainsOwnReasonForAWithdrawal(t *testing.T) {
 
 func TestABadgeSpeaksForTheSitesOwnDomain(t *testing.T) {
 	l := client.Lookup{Conflicts: true, Assertions: said("a.test ISSUED_BY, b.test NOT_ISSUED_BY older")}
-	own := words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, "www.a.test"), "node.example")
+	own := badgeOn(&l, "www.a.test")
 	text, _ := json.Marshal(own)
 	if own.State != words.Theirs || strings.Contains(string(text), "b.test") || !strings.Contains(own.Others, "have also made statements") {
 		t.Errorf("on its own site: %s", text)
 	}
 	const both = "b.test says this file is not theirs|a.test says this file is theirs"
-	if got := sentences(words.In(language.English).ReadBadge(new(inquiry.Node).Badge(&l, "blog.test"), "node.example")); got != both {
+	if got := sentences(badgeOn(&l, "blog.test")); got != both {
 		t.Errorf("on another site: got %q, want %q", got, both)
 	}
 }
@@ -353,4 +353,9 @@ func TestSignersOfProofs(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", c.Case, says, want)
 		}
 	}
+}
+
+// badgeOn returns the words of a badge on a site.
+func badgeOn(l *client.Lookup, site string) *words.Reading {
+	return words.In(language.English).ReadBadge(new(inquiry.Node).Badge(l, site), "node.example")
 }

@@ -79,7 +79,8 @@ func aboutSimilarFile(r *assertionReport) words.Sentence {
 	if *r.Revoked {
 		opening = "The proof also has a withdrawn statement about a similar file: "
 	}
-	return slices.Concat(words.Sentence{{Text: opening}}, r.says, words.Sentence{{Text: ". " + words.Text("like.linked")}})
+	ending := ". " + words.Text("like.linked")
+	return slices.Concat(words.Sentence{{Text: opening}}, r.says, words.Sentence{{Text: ending}})
 }
 
 // savedWarning returns what a node's coverage says it may have missed, or "".

@@ -59,7 +59,8 @@ func newKeyMonitorCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringArray(cli.FlagNode, nil, "URL or domain of a node to ask; may be repeated "+cli.NodeDefault(cli.AsksAnyNode))
+	f.StringArray(cli.FlagNode, nil,
+		"URL or domain of a node to ask; may be repeated "+cli.NodeDefault(cli.AsksAnyNode))
 	cli.DeclareKind(cmd, cli.AsksAnyNode)
 	cli.AddRetryFlagWithDefault(cmd, busyPatience)
 	f.StringArrayVar(&flags.expect, "expect", nil,

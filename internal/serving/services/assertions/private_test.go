@@ -81,7 +81,8 @@ func TestANameBelongsToOneIssuersFile(t *testing.T) {
 	one, two := h.issuer(), h.issuer()
 	first := one.mustCreate(protocol.IssuedBy, artifact(0)).State.IDHash
 	h.patch(one, first, `{"displayName":"The harbour"}`)
-	if written := h.patch(one, first, `{"originalFilename":"secret.jpg","displayName":"secret.jpg"}`); written.Receipt != nil {
+	written := h.patch(one, first, `{"originalFilename":"secret.jpg","displayName":"secret.jpg"}`)
+	if written.Receipt != nil {
 		t.Errorf("the edit of a name was logged at %d, want no record", written.Receipt.Index)
 	}
 	h.wantNames(one, first, "secret.jpg", "The harbour")
@@ -115,8 +116,8 @@ func TestOnlyAnEditOfTheNameRemovesANameThatIsPublic(t *testing.T) {
 func (h *testHome) logEdit(one *issuer, id [32]byte, metadata protocol.AssertionMetadata) {
 	h.t.Helper()
 	draft := protocol.MetadataEditDraft{
-		Home: home, Network: protocol.Production, AssertionID: protocol.AssertionID(id), IssuerID: one.id, Metadata: metadata,
-		Sequence: 1, Issued: noon,
+		Home: home, Network: protocol.Production, AssertionID: protocol.AssertionID(id), IssuerID: one.id,
+		Metadata: metadata, Sequence: 1, Issued: noon,
 	}
 	edit, err := draft.Sign(h.nodeKey)
 	must(h.t, err)
