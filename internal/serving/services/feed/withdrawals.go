@@ -48,9 +48,9 @@ func wordWithdrawal(r *protocol.Revocation, a *store.AssertionState) (subject, t
 	switch {
 	case a == nil:
 	case protocol.AssertionType(a.Type) == protocol.NotIssuedBy:
-		statement = "your denial of " + cmp.Or(nameOfFile(a), "a file")
+		statement = "your denial of " + cmp.Or(nameOfFile(a), fmt.Sprintf("the file %x", a.Artifact))
 	default:
-		statement = "your statement about " + cmp.Or(nameOfFile(a), "a file")
+		statement = "your statement about " + cmp.Or(nameOfFile(a), fmt.Sprintf("the file %x", a.Artifact))
 	}
 	text = fmt.Sprintf("The %s %s %s.\n", keyOf(r.KeyFingerprint), verb, statement)
 	if a != nil && a.Revocation == nil {
