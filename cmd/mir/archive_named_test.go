@@ -37,6 +37,8 @@ func testNamedFilesAreChecked(t *testing.T, agency *newsroom) {
 		"cut.jpg: it cannot be compared", ": held back")
 	n.wantLinks(map[string]string{fake: "", small: "", wire: ""})
 
+	n.run(0, "mir assert --help", "The file's name and a note stay at\nyour home node")
+
 	// The commands that have signed nothing are no runs.
 	n.run(0, "mir assertion revoke --run last", "(revoked: 1)")
 	n.run(1, "mir assert photos/own.jpg a.txt --type ISSUED_BY", "own.jpg: held back, because it had an assertion that you revoked")

@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"runtime"
+	"strings"
 	"testing"
 
 	"mirnode/internal/testkit/testtier"
@@ -58,13 +59,20 @@ func testWiderOptions(t *testing.T, n *newsroom) {
 	n.run(1, "mir assert private --type ISSUED_BY", "(signed: 1, left out: 2)", "had --no-content-code")
 }
 
-// testNarrowerOptions expects a new exclusion to stay, but not the choice of one run by hand.
+// testNarrowerOptions expects narrower options to stay only if the next run repeats them.
 func testNarrowerOptions(_ *testing.T, n *newsroom) {
 	n.write("photos/a.txt", "narrower a")
 	n.run(0, signPhotos, "(signed: 1)")
 	n.write("photos/drafts/b.txt", "narrower draft", "photos/c.txt", "narrower c", "photos/d.md", "narrower d")
 	n.run(0, signPhotos+"--exclude drafts --include c.txt", "(signed: 1, ")
 	n.run(0, signPhotos+"--exclude drafts", "(signed: 1, ")
+	n.run(0, signPhotos+"--exclude drafts")
+	byHand := []string{"--credit Anna", "--exclude '*.txt'", "--exclude-credit Wire", "--no-content-code --yes"}
+	for i, once := range byHand {
+		n.run(0, signPhotos+"--exclude drafts "+once)
+		n.write("photos/new.txt", fmt.Sprint("narrower new ", i))
+		n.run(0, signPhotos+"--exclude drafts; rm photos/new.txt", "(signed: 1, ")
+	}
 	n.run(1, signPhotos, "drafts/b.txt "+secondLook)
 	n.run(0, signPhotos+"--exclude 'DRAFT*'", "(already signed: 3, ")
 
@@ -78,6 +86,91 @@ func testNarrowerOptions(_ *testing.T, n *newsroom) {
 	n.run(1, onlyTexts+" --also-revoked", "a.txt "+secondLook)
 	n.run(0, onlyTexts+" --also-revoked --yes", "(signed: 1, ")
 	n.run(0, onlyTexts+"; "+onlyTexts+" --also-revoked")
+}
+
+// testOverlappingSources reaches the files that a folder's options leave out in other ways.
+func testOverlappingSources(t *testing.T, n *newsroom) {
+	const (
+		claim   = "mir assert --type ISSUED_BY "
+		nightly = claim + "all/ph --exclude drafts --exclude-credit Wire"
+	)
+	draft, inner, wire := "overlap draft", "overlap inner draft", photo(450, 120, "Wire")
+	n.write("all/ph/a.txt", "overlap a", "all/ph/drafts/b.txt", draft, "all/ph/2026/drafts/c.txt", inner,
+		"all/ph/wire.jpg", wire)
+	n.run(0, nightly+" ./all/ph; ln -s all/ph link", "(signed: 1, ")
+	n.run(0, `echo "sources: $(grep -c '"source"' .mir/sources.json)."`, "sources: 1.")
+	for i, way := range []string{"all/ph/*", "all/ph/2026", "link/2026", "all", "all/ph/*/*.txt --skip-signed"} {
+		n.write("all/ph/2026/new.txt", fmt.Sprint("overlap ", i))
+		n.run(1, claim+way, secondLook, "(signed: 1, ", "over all/ph had --exclude drafts", "--yes")
+		n.run(1, claim+way, secondLook)
+	}
+	n.run(0, claim+"all/ph/2026 --dry-run", "the real run will need a second look")
+	n.run(0, claim+"all/ph/2026 --exclude drafts")
+	n.write("all/ph/d.txt", "overlap d")
+	n.run(1, claim+"link/drafts/b.txt all/ph/wire.jpg all/ph/d.txt", "b.txt: it "+secondLook, "wire.jpg: it "+secondLook,
+		"ISSUED_BY  all/ph/d.txt")
+	n.run(1, "mir assert all/ph/drafts/b.txt all/ph/d.txt --type METHOD --scope camera --json",
+		`{"file":"all/ph/drafts/b.txt","error":"it `+secondLook)
+	n.wantLinks(map[string]string{draft: "", inner: "", wire: ""})
+
+	// A part that is signed by hand does not stop the nightly run.
+	n.write("all/ph/2027/e.txt", "overlap e")
+	n.run(0, claim+"all/ph/2027 --credit Anna")
+	n.run(0, nightly, "(signed: 1, ")
+
+	// A file that is named alone, a denial and a copy of a finished file need no second look.
+	n.write("all/ph/drafts/f.txt", "overlap f", "all/ph/drafts/g.txt", "overlap g", "all/ph/drafts/h.txt", "overlap h",
+		"all/ph/drafts/i.txt", "overlap i", "all/ph/drafts/j.txt", "overlap j", "all/ph/z.txt", "overlap j")
+	n.run(0, claim+"all/ph/drafts/f.txt; "+claim+"all/ph/drafts/g.txt --skip-signed", "(signed: 1)")
+	n.run(0, "mir assert all/ph/drafts/[hi].txt --type NOT_ISSUED_BY; rm all/ph/drafts/[hi].txt")
+	n.run(0, claim+"all/ph/drafts/j.txt all/ph/z.txt --skip-signed", "(signed: 1, duplicate: 1)")
+
+	// A folder is confirmed once.
+	n.run(0, claim+"all/ph/drafts/b.txt all/ph/wire.jpg --yes")
+	n.run(0, claim+"all/ph/2026 --yes", "(signed: 1, ")
+	n.write("all/ph/2026/drafts/k.txt", "overlap k")
+	n.run(0, claim+"all/ph/2026", "(signed: 1, ")
+
+	// The first runs after an upgrade only record their options.
+	n.write("all/ph/2026/drafts/l.txt", "overlap l")
+	n.run(0, "rm .mir/sources.json; "+nightly+"; "+claim+"all/ph/2026", "(signed: 1, ")
+}
+
+func testOverlapAsks(t *testing.T, n *newsroom) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the flags of script are those of util-linux")
+	}
+	testtier.Program(t, "script")
+	answer := func(reply, args string) string {
+		return "echo " + reply + " | script -qec 'mir assert --type ISSUED_BY " + args + "' /dev/null"
+	}
+	n.write("photos/2026/a.txt", "overlap asked a")
+	n.run(0, signPhotos+"--exclude drafts; mir assert photos/2026 --type ISSUED_BY")
+	n.write("photos/2026/drafts/b.txt", "overlap asked b", "photos/drafts/c.txt", "overlap asked c",
+		"photos/d.txt", "overlap asked d")
+	n.run(1, answer("n", "photos/2026"), "had --exclude drafts.", "  photos/2026/drafts/b.txt", "nothing was signed")
+	n.run(1, answer("n", "photos/drafts/c.txt photos/d.txt"), "  photos/drafts/c.txt", "[y/N]", "nothing was signed")
+	n.run(0, answer("y", "photos/drafts/c.txt photos/d.txt"), "photos/drafts/c.txt", "To undo this run")
+	n.run(0, answer("y", "photos/2026"), "(signed: 1, already signed: 1)")
+}
+
+// testRenamedExclusion expects one warning, from the first run that signs something.
+func testRenamedExclusion(t *testing.T, n *newsroom) {
+	const nightly = signPhotos + "--exclude drafts --exclude raw"
+	wantQuiet := func(script string) {
+		t.Helper()
+		if output := n.run(0, script); strings.Contains(output, "warning") {
+			t.Errorf("%s prints:\n%s\nwant no warning", script, output)
+		}
+	}
+	n.write("photos/a.txt", "renamed a", "photos/drafts/b.txt", "renamed b", "photos/drafts/c.txt", "renamed c")
+	n.run(0, nightly)
+	wantQuiet("mv photos/drafts/b.txt photos; " + nightly)
+	wantQuiet("mv photos/drafts .; " + nightly)
+	n.run(0, "mv drafts photos/drafts-old; "+nightly, "--exclude drafts no longer matches anything", "(signed: 1, ")
+	n.write("photos/d.txt", "renamed d")
+	wantQuiet(nightly)
+	n.run(0, "mv photos moved; mir assert moved --type ISSUED_BY --exclude draft", "--exclude draft matches nothing")
 }
 
 func testWiderOptionsOnASite(_ *testing.T, n *newsroom) {

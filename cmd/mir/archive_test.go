@@ -42,7 +42,8 @@ func TestArchives(t *testing.T) {
 		{"edits", testEditedFiles}, {"replaced", testReplacedPicture}, {"undo", testDryUndo},
 		{"wider", testWiderOptions}, {"narrower", testNarrowerOptions}, {"widersite", testWiderOptionsOnASite},
 		{"widerasks", testWiderOptionsAsk}, {"named", testNamedFilesAreChecked}, {"alike", testNamedFilesLookAsAlone},
-		{"many", testManyNamedFiles}, {"meanwhile", testEditDuringARun},
+		{"many", testManyNamedFiles}, {"meanwhile", testEditDuringARun}, {"overlap", testOverlappingSources},
+		{"overlapasks", testOverlapAsks}, {"renamed", testRenamedExclusion},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}

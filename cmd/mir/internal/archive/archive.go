@@ -17,7 +17,8 @@
 //
 // At a terminal, a first run begins with a dry run, and asks whether to go on (review.go). Options
 // that let more through than the source's earlier ones (baseline.go) need a second look too. In a
-// script, such a run publishes only what the earlier options allow (secondlook.go).
+// script, such a run publishes only what the earlier options allow (secondlook.go). The same goes
+// for a file that the options of another folder around it leave out (overlap.go).
 //
 // Several files that the user has named take the same steps, without the cache (named.go).
 //
@@ -124,6 +125,10 @@ type file struct {
 	bytes    int64                       // how many have to be read
 	download func(context.Context) error // nil for a local file
 
+	realPath   string         // absolute, without symbolic links; "" unless it is a local file
+	source     *baseline      // of its folder; nil if the file itself was named
+	ruledOutBy []*knownFolder // the other folders whose options leave it out
+
 	status  client.FileStatus
 	sameAs  *file      // the earlier file of its batch that has the same bytes, or nil
 	named   *namedFile // nil in a run over folders and websites
@@ -140,13 +145,17 @@ type run struct {
 	cache   *cache // nil for named files
 	journal *journal
 	home    *home
-	named   *namedRun     // nil in a run over folders and websites
+	named   *namedOutput  // nil in a run over folders and websites
 	cores   chan struct{} // has a value for each file that is being read or coded
 
 	listed   approval   // what a dry run would publish
 	isTrial  bool       // it is a dry run that decides what the real run may publish
 	approved approval   // what a person or the earlier options allow, or nil if there is no such limit
 	widened  []widening // the sources whose new options nobody has confirmed
+
+	history
+	conflicts   conflicts // so far
+	isConfirmed bool      // a person or --yes has accepted the conflicts
 
 	recordingsMentioned sync.Once
 	genuineSuggested    sync.Once
@@ -156,7 +165,7 @@ func newRun(cmd *cobra.Command, o Options, c *cache) *run {
 	return &run{
 		Options: o, cmd: cmd, cache: c, home: newHome(cmd, o.Home),
 		journal: &journal{folder: o.Folder, issuer: o.Issuer},
-		listed:  approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		listed:  approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)), isConfirmed: o.Yes,
 	}
 }
 
@@ -191,20 +200,22 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err == nil && (o.DryRun || len(first)+len(r.widened) > 0) { // a nightly run often has nothing to exclude
 		r.warnOfUnmatched()
 	}
+	if err == nil && !o.DryRun {
+		err = r.watchExclusions(args)
+	}
 	if !o.DryRun && r.report.count(signed)+r.report.count(signedBefore) > 0 {
 		err = cmp.Or(err, c.put(first))
 	}
 	if err = cmp.Or(err, r.journal.close(err == nil)); err == nil && !o.DryRun {
 		err = cmp.Or(r.recoverReceipts(), c.put(r.report.newlyHeld))
 	}
-	if o.DryRun && len(r.widened) > 0 {
+	if o.DryRun && r.needsSecondLook() {
 		r.report.note("warning: these options may let more through than the earlier ones, so the real run will need "+
-			"a second look. %s", r.describeWidening())
-		r.widened = nil
+			"a second look. %s", r.describeEarlierOptions())
 	}
 	ended := r.report.finish(r.journal, err)
 	if err == nil {
-		return cmp.Or(r.unconfirmed(), ended)
+		return cmp.Or(r.concludeSecondLook(), ended)
 	}
 	return ended
 }

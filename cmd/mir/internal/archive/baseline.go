@@ -16,7 +16,7 @@ import (
 )
 
 // baselinesFile is in the issuer's folder. It is no part of the cache, which may be deleted at any
-// time, but only a run that has locked the cache reads or writes it.
+// time, but only a run that has locked the cache writes it.
 const baselinesFile = "sources.json"
 
 // baseline has the options with which a folder or a website is signed.
@@ -27,10 +27,13 @@ type baseline struct {
 	// folder, so that the two can be moved together.
 	Source string `json:"source"`
 	Usual  filter `json:"options"`
-	// Part is the filter of the latest run if that picked other files with --include. Such a run is
-	// often made once by hand, and must not stop the nightly one. It becomes usual if it is
-	// repeated.
+	// Part is the filter of the latest run if that left out files which Usual lets through. Such a
+	// run is often made once by hand, and must not stop the nightly one. It becomes usual if the
+	// next run repeats it.
 	Part *filter `json:"part,omitzero"`
+	// Heeds has the sources around or inside this folder whose options also apply to it. They are
+	// those that were known before it, because a later run by hand must not stop the nightly one.
+	Heeds []string `json:"heeds,omitempty"`
 }
 
 // allows reports whether a run with this filter needs no second look.
@@ -41,9 +44,8 @@ func (b *baseline) allows(f *filter) bool {
 // follow notes the filter of a run that goes ahead.
 func (b *baseline) follow(f filter) {
 	f = f.keepingExceptions(&b.Usual)
-	picksPart := len(f.Include) > 0 && !slices.Equal(f.Include, b.Usual.Include)
-	isRepeated := b.Part != nil && slices.Equal(f.Include, b.Part.Include)
-	if picksPart && !isRepeated {
+	isRepeated := b.Part != nil && f.isWithin(b.Part) && b.Part.isWithin(&f)
+	if !b.Usual.isWithin(&f) && !isRepeated {
 		b.Part = &f
 		return
 	}
@@ -85,12 +87,16 @@ func loadBaselines(folder string) (*baselines, error) {
 func (b *baselines) find(o *Options, arg string) (found *baseline, isOwn bool) {
 	var ofSite *baseline
 	for _, one := range b.all {
-		switch isSame := one.Issuer == o.Issuer && b.isSameSource(one.Source, arg); {
+		if one.Issuer != o.Issuer {
+			continue
+		}
+		isSame := b.isSameSource(one.Source, arg)
+		switch {
 		case isSame && one.Type == o.Type:
 			return one, true
 		case isSame:
 			found = one
-		case one.Issuer == o.Issuer && one.Type == o.Type && IsAddress(arg) && siteOf(one.Source) == siteOf(arg):
+		case one.Type == o.Type && IsAddress(arg) && siteOf(one.Source) == siteOf(arg):
 			ofSite = one
 		}
 	}
@@ -105,12 +111,17 @@ func (b *baselines) isSameSource(source, arg string) bool {
 	if IsAddress(source) || IsAddress(arg) {
 		return source == plainAddress(arg)
 	}
-	if !filepath.IsAbs(source) {
-		source = filepath.Join(b.base, source)
-	}
-	saved, _ := os.Stat(source) // a missing folder is the same as no other
+	saved, _ := os.Stat(b.pathOf(source)) // a missing folder is the same as no other
 	named, _ := os.Stat(arg)
 	return os.SameFile(saved, named)
+}
+
+// pathOf returns the absolute path of a saved folder.
+func (b *baselines) pathOf(source string) string {
+	if filepath.IsAbs(source) {
+		return source
+	}
+	return filepath.Join(b.base, source)
 }
 
 // sourceOf returns the text under which an argument is saved. It keeps a symbolic link, which may
@@ -149,30 +160,33 @@ func siteOf(address string) string {
 	return strings.TrimPrefix(strings.TrimSuffix(strings.ToLower(u.Hostname()), "."), "www.")
 }
 
-// record saves the options of a run as the baseline of each of these sources.
-func (b *baselines) record(o *Options, args []string) error {
-	if len(args) == 0 {
-		return nil
+// own returns the baseline that a source has for the run's type. If it has none, the result has the
+// run's options, heeds the given sources, and is saved only after record.
+func (b *baselines) own(o *Options, arg string, heeds []string) (*baseline, error) {
+	if found, isOwn := b.find(o, arg); isOwn {
+		return found, nil
 	}
-	for _, arg := range args {
-		found, isOwn := b.find(o, arg)
-		if isOwn {
-			found.follow(o.filterFor(arg))
-			b.all = append(slices.DeleteFunc(b.all, func(one *baseline) bool { return one == found }), found)
-			continue
-		}
-		source, err := b.sourceOf(arg)
-		if err != nil {
-			return err
-		}
-		b.all = append(b.all, &baseline{Issuer: o.Issuer, Type: o.Type, Source: source, Usual: o.filterFor(arg)})
+	source, err := b.sourceOf(arg)
+	if err != nil {
+		return nil, err
 	}
+	return &baseline{Issuer: o.Issuer, Type: o.Type, Source: source, Usual: o.filterFor(arg), Heeds: heeds}, nil
+}
+
+// record notes the options of a run that goes ahead, and makes the source's baseline the latest.
+func (b *baselines) record(o *Options, arg string, own *baseline) {
+	own.follow(o.filterFor(arg))
+	replaced, isOwn := b.find(o, arg) // it is not own if the run has named a new source twice
+	b.all = append(slices.DeleteFunc(b.all, func(one *baseline) bool { return isOwn && one == replaced }), own)
+}
+
+func (b *baselines) save() error {
 	content, err := json.MarshalIndent(b.all, "", "  ")
 	if err == nil {
 		err = atomicfile.WriteFile(b.path, append(content, '\n'), 0o600)
 	}
 	if err != nil {
-		return fmt.Errorf("the run's options cannot be saved, so nothing is signed: %w", err)
+		return fmt.Errorf("the run's options cannot be saved: %w", err)
 	}
 	return nil
 }

@@ -47,10 +47,7 @@ func (r *run) folderSource(name string) (source, error) {
 		return nil, cli.WithHint(fmt.Sprintf("there is no such file or folder: %q", name),
 			"To sign a website, give the address of its sitemap or feed, beginning with https://.")
 	}
-	root, err := filepath.EvalSymlinks(name)
-	if err == nil {
-		root, err = filepath.Abs(root)
-	}
+	root, err := realPath(name)
 	if err != nil {
 		return nil, err
 	}
@@ -59,6 +56,7 @@ func (r *run) folderSource(name string) (source, error) {
 	if err != nil {
 		return nil, err
 	}
+	saved := r.sources[name]
 	w := &walker{Selection: selection, name: name, root: root, own: own}
 	return func(ctx context.Context, found func(...*file) error) error {
 		beside := &neighbours{cache: r.cache, folders: map[string]map[string][]string{}}
@@ -71,7 +69,7 @@ func (r *run) folderSource(name string) (source, error) {
 				r.report.add(failure(name, err))
 				return nil
 			}
-			f := &file{name: name, path: path, key: path, cached: r.cache.get(path)}
+			f := &file{name: name, path: path, realPath: path, source: saved, key: path, cached: r.cache.get(path)}
 			if f.picture, err = beside.pictureOf(path); err != nil {
 				r.report.add(failure(name, errors.New("its sidecar cannot be read: "+failure(name, err).Reason)))
 				return nil

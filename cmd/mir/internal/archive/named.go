@@ -5,22 +5,26 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/signing"
+	"mirnode/protocol"
 )
 
 // This file takes files that the user has named through the steps of a run. Such a run differs from
 // one over a folder in these ways:
 //
 //   - Only claims are held back, and a file that is signed already gets no further codes.
-//   - It uses no cache, so several can run at once.
+//   - It uses no cache and saves no options, so several can run at once.
 //   - It prints nothing about a file and saves no receipt. The caller gets a [Result] for that.
 
 // Named is a file that the user has named, and that the caller has read.
@@ -61,31 +65,45 @@ type namedFile struct {
 	content *scan.File
 }
 
-// namedRun is what a [run] has in addition if it signs named files.
-type namedRun struct {
+// namedOutput is what a [run] has in addition if it signs named files.
+type namedOutput struct {
 	tell func(index int, result *Result)
 	// linkStart is the link to share without the file's hash, or "" before the first assertion.
 	linkStart  string
 	isUnlisted bool // its list cannot be written
 }
 
-// SignNamed signs files in batches, as a run that can be undone. After each batch, it calls tell
-// for each file in the order given. If an error ends the run early, tell is not called for the
-// files whose fate is open. The name of the run is "" if it has no list to undo.
-func SignNamed(
-	cmd *cobra.Command, o Options, files []Named, tell func(index int, result *Result),
-) (name string, _ error) {
+// NamedRun is a run over named files that is ready to begin.
+type NamedRun struct {
+	run   *run
+	files []*file
+}
+
+// NewNamedRun prepares a run. At a terminal, it asks about the files that need a second look. An
+// error ends the command before anything is signed.
+func NewNamedRun(cmd *cobra.Command, o Options, named []Named) (*NamedRun, error) {
 	o.AsIs = true // the caller has refused placeholders
-	r := newRun(cmd, o, nil)
-	r.named = &namedRun{tell: tell}
+	n := &NamedRun{run: newRun(cmd, o, nil), files: make([]*file, len(named))}
+	for i, one := range named {
+		n.files[i] = newNamedFile(i, one)
+	}
+	return n, n.run.agreeOnNamed(n.files)
+}
+
+// Sign signs the files in batches, as a run that can be undone. After each batch, it calls tell for
+// each file in the order given. If an error ends the run early, tell is not called for the files
+// whose fate is open. The name of the run is "" if it has no list to undo.
+func (n *NamedRun) Sign(tell func(index int, result *Result)) (name string, _ error) {
+	r := n.run
+	r.named = &namedOutput{tell: tell}
 	r.journal.onlyList = true
-	r.report = newReport(cmd, false)
+	r.report = newReport(r.cmd, false)
 	r.report.shows = silent
 	r.report.stop() // a progress bar would get between the caller's lines
 	r.warnOfMissingCodes()
 	err := r.signAll([]source{func(_ context.Context, found func(...*file) error) error {
-		for i, one := range files {
-			if err := found(newNamedFile(i, one)); err != nil {
+		for _, f := range n.files {
+			if err := found(f); err != nil {
 				return err
 			}
 		}
@@ -96,6 +114,74 @@ func SignNamed(
 		return "", err
 	}
 	return r.journal.name, cmp.Or(err, closed)
+}
+
+// agreeOnNamed prepares the comparison with the options of known folders. If those leave out some
+// of the files, it asks whoever can answer. The error ends the command.
+func (r *run) agreeOnNamed(files []*file) error {
+	if r.Yes || r.Type == protocol.NotIssuedBy { // the fakes are often in an excluded folder
+		return nil
+	}
+	saved, err := loadBaselines(r.Folder)
+	if err != nil {
+		return err
+	}
+	if r.known, err = saved.folders(&r.Options); err != nil {
+		return err
+	}
+	ruledOut, err := r.findRuledOut(files)
+	if err != nil || !r.mayAsk() {
+		return err
+	}
+	var found conflicts
+	for batch := range slices.Chunk(ruledOut, client.MaxHashes) {
+		questions := make([]question, len(batch))
+		for i, f := range batch {
+			questions[i].Hash = f.cached.Facts.Hash
+		}
+		statuses, err := r.home.check(r.Type, questions)
+		if err != nil {
+			return err
+		}
+		for i, f := range batch {
+			if statuses[i].Assertion == "" {
+				found = append(found, f)
+			}
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	r.showConflicts(found)
+	question := "Statements are public and permanent. Sign " + amount.Count(len(found), "such file") + " too?"
+	if r.isConfirmed, err = cli.Confirm(r.cmd, question); err != nil || r.isConfirmed {
+		return err
+	}
+	return cli.Rejected(cli.WithHint("nothing was signed", "Run the command again without those files."))
+}
+
+// findRuledOut returns the named files that the options of known folders leave out. It gives the
+// files in those folders the paths and the credits that a run over a folder would find.
+func (r *run) findRuledOut(files []*file) (ruledOut []*file, _ error) {
+	beside := &neighbours{folders: map[string]map[string][]string{}}
+	for _, f := range files {
+		if f.cached.Stamp == (Stamp{}) { // it is a pipe or only a hash
+			continue
+		}
+		path, err := realPath(f.path)
+		if err != nil || len(r.known.around(path)) == 0 {
+			continue
+		}
+		f.realPath = path
+		if f.picture, err = beside.pictureOf(path); err != nil {
+			return nil, fmt.Errorf("the sidecar of %s cannot be read: %w", f.name, err)
+		}
+		f.picture.add(credits{fields: readCredits(path, f.cached.Facts.Type)})
+		if f.ruledOutBy = r.known.rulingOut(f); len(f.ruledOutBy) > 0 {
+			ruledOut = append(ruledOut, f)
+		}
+	}
+	return ruledOut, nil
 }
 
 func newNamedFile(index int, one Named) *file {
@@ -129,6 +215,9 @@ func (f *file) settleNamed(what kind, reason string) {
 		f.named.Earlier = f.status.Assertion
 	case heldBack:
 		f.named.Err = cli.Rejected(&HeldError{reason})
+	case leftOut:
+		f.named.Err = cli.Rejected(cli.WithHint("it "+reason,
+			conflicts{f}.describe()+" If you mean to sign the file, name it alone, or add --yes."))
 	}
 }
 
@@ -192,7 +281,8 @@ func (r *run) tellNamed(files []*file, stopped error) {
 			}
 		}
 		r.named.tell(f.named.index, result)
-		if facts := f.cached.Facts; facts != nil { // the caller keeps them for thousands of files
+		*result = Result{Err: result.Err} // the run keeps thousands of files until it ends
+		if facts := f.cached.Facts; facts != nil {
 			facts.Asked = nil
 			facts.Made = nil
 		}

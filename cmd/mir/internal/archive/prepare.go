@@ -33,7 +33,11 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 		if r.choose(f); f.settled {
 			continue
 		}
+		f.ruledOutBy = r.known.rulingOut(f)
 		if same := first[f.cached.Facts.Hash]; same != nil {
+			if len(f.ruledOutBy) == 0 { // a copy among the drafts must not stop the finished picture
+				same.ruledOutBy = nil
+			}
 			f.sameAs = same
 			r.settle(f, repeated, "is the same as "+same.name)
 			continue

@@ -86,17 +86,21 @@ func (v *review) String() string {
 func (r *run) firstSources(args []string) map[string]entry {
 	first := map[string]entry{}
 	for _, arg := range args {
-		if info, err := os.Stat(arg); err == nil && !info.IsDir() {
-			continue
-		}
-		if path, err := filepath.Abs(arg); err == nil && !IsAddress(arg) {
-			arg = path
-		}
-		if key := fmt.Sprint("source ", r.Issuer, " ", r.Type, " ", arg); r.cache.get(key).Fetched == "" {
-			first[key] = entry{Fetched: today()}
+		if info, err := os.Stat(arg); (err != nil || info.IsDir()) && r.isFirstOver(arg) {
+			first[r.sourceKey(arg)] = entry{Fetched: today()}
 		}
 	}
 	return first
+}
+
+func (r *run) isFirstOver(arg string) bool { return r.cache.get(r.sourceKey(arg)).Fetched == "" }
+
+// sourceKey is the key of the cache's entry which says that a run has signed a source.
+func (r *run) sourceKey(arg string) string {
+	if path, err := filepath.Abs(arg); err == nil && !IsAddress(arg) {
+		arg = path
+	}
+	return fmt.Sprint("source ", r.Issuer, " ", r.Type, " ", arg)
 }
 
 // try does a dry run whose result decides what the real run may publish. The cache keeps the codes
@@ -105,6 +109,7 @@ func (r *run) try(options Options, args []string, shows verbosity) (*run, error)
 	options.DryRun = true
 	trial := newRun(r.cmd, options, r.cache)
 	trial.isTrial = true
+	trial.history = r.history
 	defer r.cmd.SetErr(r.cmd.ErrOrStderr())
 	trial.report = newReport(r.cmd, true)
 	trial.report.shows = shows
@@ -117,12 +122,15 @@ func (r *run) try(options Options, args []string, shows verbosity) (*run, error)
 }
 
 // ask does a dry run, shows its summary, and asks whether to go on. The error ends the command.
-func (r *run) ask(args []string) error {
+func (r *run) ask(args []string, isFirst bool) error {
 	isWidened := len(r.widened) > 0
-	if isWidened {
+	switch {
+	case isWidened:
 		cli.Note(r.cmd, "The options have changed, so you will see a summary before anything is signed.")
-	} else {
+	case isFirst:
 		cli.Note(r.cmd, "This is the first run here, so you will see a summary before anything is signed.")
+	default:
+		cli.Note(r.cmd, "Some files need a second look, so you will see a summary before anything is signed.")
 	}
 	trial, err := r.try(r.Options, args, onlyWarnings)
 	if err != nil {
@@ -137,6 +145,11 @@ func (r *run) ask(args []string) error {
 	hint := "Choose your own work with --credit, --include and --exclude. --dry-run lists every file."
 	if isWidened {
 		r.showWidening(trial.listed)
+	}
+	if len(trial.conflicts) > 0 {
+		r.showConflicts(trial.conflicts)
+	}
+	if isWidened || len(trial.conflicts) > 0 {
 		hint = "Look for a mistyped or forgotten option. --dry-run lists every file."
 	}
 	r.approved = trial.listed
@@ -174,4 +187,33 @@ func (r *run) warnOfUnmatched() {
 	for _, option := range r.report.review.Unmatched {
 		r.report.note("warning: %s matches nothing.", option)
 	}
+}
+
+// watchExclusions notes in the cache which patterns of --exclude match. If one has stopped
+// matching, its folder may have been renamed, so the next run that signs something warns once.
+func (r *run) watchExclusions(args []string) error {
+	changed := map[string]entry{}
+	for _, p := range r.exclude {
+		hasStopped := false
+		for _, arg := range args {
+			if r.sources[arg] == nil || IsAddress(arg) { // articles drop out of a feed every day
+				continue
+			}
+			key := "matched " + p.given + " in " + r.sourceKey(arg)
+			hasMatched := r.cache.get(key).Fetched != ""
+			switch {
+			case p.matched.Load() && !hasMatched:
+				changed[key] = entry{Fetched: today()}
+			case !p.matched.Load() && hasMatched && r.report.count(signed) > 0:
+				changed[key] = entry{}
+				hasStopped = true
+			}
+		}
+		if hasStopped {
+			r.report.note("warning: --exclude %s no longer matches anything. That is fine if you have deleted or "+
+				"published those files. If you have renamed their folder, this run has signed them.",
+				cli.ShellQuote(p.given))
+		}
+	}
+	return r.cache.put(changed)
 }

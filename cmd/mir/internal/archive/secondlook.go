@@ -14,7 +14,7 @@ import (
 // This file stops a mistyped or forgotten option from publishing what earlier runs have left out.
 // The options alone say whether a run needs a second look (filter.go). A dry run with the earlier
 // options then says which files are safe, so no rule about patterns, credits or articles is
-// repeated.
+// repeated. The options of the folders around a file count too (overlap.go).
 
 // mostShown bounds the files that a second look names at a terminal.
 const mostShown = 10
@@ -46,43 +46,102 @@ type widening struct {
 	earlier *filter
 }
 
-// agree decides what the run may publish, before it begins. It asks if somebody can answer, and
-// saves the options that need no second look or have had one. The error ends the command.
-func (r *run) agree(args []string, isFirst bool) error {
-	saved, err := loadBaselines(r.Folder)
-	if err != nil {
+// history is what a run knows about the options of earlier runs. Its trials share it.
+type history struct {
+	saved   *baselines
+	known   *knownFolders
+	sources map[string]*baseline // for each argument that is a folder or a website
+}
+
+// recall reads the options of earlier runs, and finds the sources for which this run's are wider.
+func (r *run) recall(args []string) (err error) {
+	if r.saved, err = loadBaselines(r.Folder); err != nil {
 		return err
 	}
-	var accepted []string
+	if r.known, err = r.saved.folders(&r.Options); err != nil {
+		return err
+	}
+	r.sources = map[string]*baseline{}
 	for _, arg := range args {
 		if info, err := os.Stat(arg); !IsAddress(arg) && (err != nil || !info.IsDir()) {
 			continue
 		}
-		earlier, _ := saved.find(&r.Options, arg)
-		if r.Yes || earlier == nil || earlier.allows(new(r.filterFor(arg))) {
-			accepted = append(accepted, arg)
-		} else {
+		var heeds []string
+		if r.isFirstOver(arg) { // otherwise, its runs have begun before any options were saved
+			heeds = r.known.overlapping(arg)
+		}
+		if r.sources[arg], err = r.saved.own(&r.Options, arg, heeds); err != nil {
+			return err
+		}
+		earlier, _ := r.saved.find(&r.Options, arg)
+		if !r.Yes && earlier != nil && !earlier.allows(new(r.filterFor(arg))) {
 			r.widened = append(r.widened, widening{arg, &earlier.Usual})
 		}
 	}
-	if r.DryRun {
-		return nil
+	if len(args) == 1 && len(r.sources) == 0 { // a file that is named alone needs no second look
+		r.known = nil
+	}
+	return nil
+}
+
+// mayAsk reports whether a person is there to answer a question.
+func (r *run) mayAsk() bool { return !r.Yes && cli.Attended(r.cmd) && !cli.WantsJSON(r.cmd) }
+
+// agree decides what the run may publish, before it begins. It asks if somebody can answer, and
+// saves the options that need no second look or have had one. The error ends the command.
+func (r *run) agree(args []string, isFirst bool) (err error) {
+	if err := r.recall(args); err != nil || r.DryRun {
+		return err
 	}
 	if len(r.widened) > 0 {
 		if r.approved, err = r.listWithEarlierOptions(args); err != nil {
 			return err
 		}
 	}
-	if (isFirst || len(r.widened) > 0) && !r.Yes && cli.Attended(r.cmd) && !cli.WantsJSON(r.cmd) {
-		if err := r.ask(args); err != nil {
+	if r.mayAsk() {
+		if err := r.askIfNeeded(args, isFirst); err != nil {
 			return err
 		}
-		for _, w := range r.widened {
-			accepted = append(accepted, w.arg)
-		}
-		r.widened = nil
 	}
-	return saved.record(&r.Options, accepted)
+	if len(r.sources) == 0 {
+		return nil
+	}
+	for _, arg := range args {
+		isWidened := slices.ContainsFunc(r.widened, func(w widening) bool { return w.arg == arg })
+		if own := r.sources[arg]; own != nil && !isWidened {
+			r.saved.record(&r.Options, arg, own)
+		}
+	}
+	return r.saved.save()
+}
+
+// askIfNeeded asks before a first run, and before one that needs a second look.
+func (r *run) askIfNeeded(args []string, isFirst bool) error {
+	isNeeded := isFirst || len(r.widened) > 0
+	if !isNeeded && slices.ContainsFunc(args, r.heedsOthers) {
+		trial, err := r.try(r.Options, args, silent)
+		if err != nil {
+			return err
+		}
+		isNeeded = len(trial.conflicts) > 0
+	}
+	if !isNeeded {
+		return nil
+	}
+	if err := r.ask(args, isFirst); err != nil {
+		return err
+	}
+	r.widened = nil
+	r.isConfirmed = true
+	return nil
+}
+
+// heedsOthers reports whether the options of other folders apply to an argument.
+func (r *run) heedsOthers(arg string) bool {
+	if own := r.sources[arg]; own != nil {
+		return len(own.Heeds) > 0
+	}
+	return len(r.known.overlapping(arg)) > 0
 }
 
 // listWithEarlierOptions returns what a run over these sources would publish if the widened ones
@@ -114,12 +173,15 @@ func (r *run) listWithEarlierOptions(args []string) (approval, error) {
 	return listed, nil
 }
 
-// describeWidening names the earlier options of each widened source, in whole sentences.
-func (r *run) describeWidening() string {
+// describeEarlierOptions names the options that cause a second look, in whole sentences.
+func (r *run) describeEarlierOptions() string {
 	var sentences []string
 	for _, w := range r.widened {
 		sentences = append(sentences,
 			fmt.Sprintf("Earlier runs over %s had %s, and this one has %s.", w.arg, w.earlier, new(r.filterFor(w.arg))))
+	}
+	if len(r.conflicts) > 0 {
+		sentences = append(sentences, r.conflicts.describe())
 	}
 	return strings.Join(sentences, " ")
 }
@@ -132,13 +194,24 @@ func (r *run) showWidening(listed approval) {
 			names = append(names, wanted.name)
 		}
 	}
-	slices.Sort(names)
-	cli.Note(r.cmd, "%s", r.describeWidening())
+	cli.Note(r.cmd, "%s", r.describeEarlierOptions())
 	if len(names) == 0 {
 		cli.Note(r.cmd, "That changes nothing for today's files, but it may for later ones.")
 		return
 	}
 	cli.Note(r.cmd, "The new options let %s through that the earlier ones did not:", amount.Count(len(names), "file"))
+	r.showNames(names)
+}
+
+// showConflicts names the files that the options of known folders leave out.
+func (r *run) showConflicts(found conflicts) {
+	cli.Note(r.cmd, "%s", found.describe())
+	cli.Note(r.cmd, "This command lets %s through that those options leave out:", amount.Count(len(found), "file"))
+	r.showNames(found.names())
+}
+
+func (r *run) showNames(names []string) {
+	slices.Sort(names)
 	for _, name := range names[:min(len(names), mostShown)] {
 		cli.Note(r.cmd, "  %s", name)
 	}
@@ -147,13 +220,25 @@ func (r *run) showWidening(listed approval) {
 	}
 }
 
-// unconfirmed returns the error that ends a run whose options nobody has confirmed, or nil.
-func (r *run) unconfirmed() error {
-	if len(r.widened) == 0 {
+// needsSecondLook reports whether the run has gone beyond the earlier options without confirmation.
+func (r *run) needsSecondLook() bool {
+	return len(r.widened) > 0 || (len(r.conflicts) > 0 && !r.isConfirmed)
+}
+
+// concludeSecondLook returns the error that ends a run whose options nobody has confirmed. If they
+// are confirmed, it saves that, so that the same command needs no further look.
+func (r *run) concludeSecondLook() error {
+	switch {
+	case r.DryRun:
 		return nil
+	case r.needsSecondLook():
+		return cli.Rejected(cli.WithHint(
+			"these options may let more through than the earlier ones, so the run has published only what both allow",
+			r.describeEarlierOptions()+" Look for a mistyped or forgotten option. If you mean the change, run the "+
+				"command once at a terminal, or once with --yes."))
+	case len(r.conflicts) > 0:
+		r.conflicts.accept()
+		return r.saved.save()
 	}
-	return cli.Rejected(cli.WithHint(
-		"these options may let more through than the earlier ones, so the run has published only what both allow",
-		r.describeWidening()+" Look for a mistyped or forgotten option. If you mean the change, run the command "+
-			"once at a terminal, or once with --yes."))
+	return nil
 }

@@ -43,7 +43,7 @@ func familyOf(name string) string {
 // neighbours finds the credits that the other files in a folder give to a picture. It also reads
 // those that the patterns leave out.
 type neighbours struct {
-	cache *cache
+	cache *cache // nil for named files
 	// folders has the names in each family, for the folder of the latest file and those above it.
 	folders map[string]map[string][]string
 }
@@ -95,7 +95,10 @@ func (n *neighbours) familiesIn(folder string) map[string][]string {
 }
 
 func (n *neighbours) creditsOf(path string) []string {
-	cached := n.cache.get(path)
+	var cached entry
+	if n.cache != nil {
+		cached = n.cache.get(path)
+	}
 	if stamp, err := StampOf(path); err == nil && cached.Facts != nil && cached.Stamp == stamp {
 		return cached.Facts.Credits
 	}

@@ -38,9 +38,16 @@ func (r *run) sign(files []*file) error {
 		hash := f.cached.Facts.Hash
 		_, isListed := r.listed[hash]
 		isApproved := r.approved == nil || r.approved.covers(hash, r.listingOf(f))
-		switch change := r.changeOf(f); {
+		change := r.changeOf(f)
+		isConflict := change != signedBefore && len(f.ruledOutBy) > 0
+		if isConflict {
+			r.conflicts = append(r.conflicts, f)
+		}
+		switch {
 		case change == signedBefore:
 			r.settle(f, signedBefore, "")
+		case isConflict && !r.isConfirmed && !r.DryRun:
+			r.settle(f, leftOut, "needs a second look, because the options for "+f.ruledOutBy[0].Source+" leave it out")
 		case !isApproved && len(r.widened) > 0:
 			r.settle(f, leftOut, "needs a second look, because the earlier options did not let it through")
 		case !isApproved:

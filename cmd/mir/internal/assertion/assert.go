@@ -37,16 +37,18 @@ func NewAssertCommand() *cobra.Command {
 		Long: "Hashes each file, signs an assertion, and sends the hash and the signature to the issuer's home\n" +
 			"node. The file stays on this machine. The answer is saved as a receipt in .mir/receipts, with\n" +
 			"everything needed to verify it offline. You can share the printed link with anybody.\n\n" +
-			"The context, the scope, and the file's type and size are signed. The file's name, the display name\n" +
-			"and the tags are public metadata, which you can edit later (mir assertion edit). A note is only for\n" +
-			"your team.\n\n" +
+			"The context, the scope, and the file's type and size are signed. A title (--display-name) and tags\n" +
+			"are public, and you can edit them later (mir assertion edit). The file's name and a note stay at\n" +
+			"your home node, where your team sees them.\n\n" +
 			"Several files are sent in batches, as a run that `mir assertion revoke --run` undoes. With ISSUED_BY,\n" +
 			"they get the checks of a folder, and the exit code is 1 if one is held back.\n\n" +
 			"For a folder, or the URL of your website's sitemap or feed, it signs every file that is not signed\n" +
 			"yet, and ends with a summary. It holds back files that you have denied or that another domain has\n" +
 			"claimed, and those that look like them. You can repeat such a run at any time. --dry-run lists what\n" +
 			"it would sign, and `mir assertion revoke --run` undoes it. At a terminal, the first run shows a\n" +
-			"summary and asks before it signs.\n\n",
+			"summary and asks before it signs.\n\n" +
+			"A file that earlier runs have left out with options such as --exclude needs a second look, unless you\n" +
+			"name it alone. The command asks at a terminal. In a script, it skips the file and exits with 1.\n\n",
 		Example: "  mir assert photo.jpg --type ISSUED_BY\n" +
 			"  mir assert fake.mp4 --type NOT_ISSUED_BY --context \"Impersonates our CFO\"\n" +
 			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run\n" +
@@ -63,7 +65,7 @@ func NewAssertCommand() *cobra.Command {
 			if many.wanted(args) {
 				return runImport(cmd, &a, many.Options, args)
 			}
-			return runAssert(cmd, &a, args)
+			return runAssert(cmd, &a, many.Yes, args)
 		},
 	}
 	// Only the help needs the types' meanings, and reading them would slow down every command's start.
@@ -241,7 +243,7 @@ func printFileError(cmd *cobra.Command, file string, err error) {
 	cli.PrintError(cmd, fmt.Errorf("%s: %w", file, err))
 }
 
-func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {
+func runAssert(cmd *cobra.Command, a *assertFlags, yes bool, files []string) error {
 	kind, err := typeFlag(a.kind)
 	if err != nil {
 		return err
@@ -251,7 +253,7 @@ func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {
 		return err
 	}
 	if len(files) > 1 && !a.dryRun {
-		return signer.assertSeveral(kind, files)
+		return signer.assertSeveral(kind, yes, files)
 	}
 	artifacts, err := signer.artifacts(files)
 	if err != nil {

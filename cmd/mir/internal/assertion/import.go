@@ -54,8 +54,8 @@ func (i *importFlags) addTo(cmd *cobra.Command) {
 		"make --detail-code also apply to the videos and the sound in a folder or on a website")
 	f.BoolVar(&i.FailOnHeld, "fail-on-held", false, "end with exit code 1 if a file is held back for the first time")
 	cmd.Flags().BoolVar(&i.Yes, "yes", false,
-		"do not ask before the first run over a folder or a website, and accept options that let more through than "+
-			"the earlier ones")
+		"do not ask before the first run over a folder or a website, and accept options and files that need a "+
+			"second look")
 	i.set = f
 	cmd.Flags().AddFlagSet(f)
 	cli.AddDiscoveryFlags(cmd)

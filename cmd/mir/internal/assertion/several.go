@@ -36,8 +36,9 @@ type severalSigner struct {
 	worst   error // the exit code of the latest file that was not signed, or nil
 }
 
-// assertSeveral reads and signs the files that the arguments name.
-func (signer *assertionSigner) assertSeveral(kind protocol.AssertionType, args []string) error {
+// assertSeveral reads and signs the files that the arguments name. yes accepts the files that need
+// a second look.
+func (signer *assertionSigner) assertSeveral(kind protocol.AssertionType, yes bool, args []string) error {
 	stamps := make([]archive.Stamp, len(args))
 	for i, arg := range args {
 		stamps[i], _ = archive.StampOf(arg) // an argument may be a hash, and reading reports a missing file
@@ -62,9 +63,12 @@ func (signer *assertionSigner) assertSeveral(kind protocol.AssertionType, args [
 			files[i].Stamp = stamps[i]
 		}
 	}
-	options := archive.Options{Account: signer.account(s), Type: kind, Consent: consentOf(signer.cmd)}
-	run, err := archive.SignNamed(signer.cmd, options, files, s.tell)
-	return s.finish(run, err)
+	options := archive.Options{Account: signer.account(s), Type: kind, Consent: consentOf(signer.cmd), Yes: yes}
+	run, err := archive.NewNamedRun(signer.cmd, options, files)
+	if err != nil {
+		return err
+	}
+	return s.finish(run.Sign(s.tell))
 }
 
 // Assertion implements archive.Signer.
