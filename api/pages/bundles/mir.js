@@ -2824,7 +2824,7 @@ async function statementBy(d, { answer: { proof }, verified: { issuer, logged, a
 var MAX_SAVED_BYTES = 8388608;
 var MAX_SAVED = 50;
 var MAX_LEVELS = 64;
-var QUESTION = /^(claim_|assertion_)?[0-9a-f]{64}(\?[\w%&=~.-]*)?$/;
+var QUESTION = /^(claim_|assertion_)?[0-9a-f]{64}([?&](differs|domain|extent|extras|issuer|like|search)=[\w%~.-]*)*$/;
 var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
 function between(page, mark, end2) {

@@ -38,28 +38,29 @@ export async function aboutProof(page, name, mayNameDomain = !sendsOnlyHash()) {
     return withSteps(await aboutClaim(signed, { inside: name, mayNameDomain, proved: verified.claim }), steps);
   }
 
-  const readings = [];
-  for (const [question, statements] of questionsOf(verified)) readings.push(await aboutNamedFile(question, statements));
+  const readings = await aboutStatements(verified);
   withSteps(readings[readings.length - 1], steps);
   return element("div", "", ...readings);
 }
 
 /**
- * Returns what to ask about a proof today, with the statements that each question covers. Anybody can put
- * genuine statements together, so a file that the proof's own question does not name gets a question of its own.
+ * Asks the proof's own question today. Anybody can put genuine statements together, so a file that this question does
+ * not name gets an answer of its own. So does every file if the node cannot answer the question.
  * @param {import("./steps.js").Verified} verified
  */
-function questionsOf({ question, assertions }) {
-  const isNamed = (/** @type {Statement} */ a) =>
-    question.startsWith(a.artifactHash) || question.includes(a.id.replace("assertion_", ""));
+async function aboutStatements({ question, assertions }) {
+  const isNamed = (/** @type {Statement} */ { id, artifactHash }) =>
+    question.startsWith(artifactHash) || question.startsWith(id) || question.includes(`like=${id.slice(-64)}`);
   const namedFiles = assertions.filter(isNamed).map((a) => a.artifactHash);
-  /** @type {Map<string, Statement[]>} */
-  const questions = new Map();
-  for (const statement of assertions) {
-    const asked = namedFiles.includes(statement.artifactHash) ? question : statement.artifactHash;
-    questions.set(asked, [...(questions.get(asked) ?? []), statement]);
+  const answer = namedFiles.length > 0 ? await onRecord(question).catch(() => null) : null;
+  const covered = answer ? assertions.filter((a) => namedFiles.includes(a.artifactHash)) : [];
+  const readings = answer ? [await withFates(answer, covered)] : [];
+  const others = assertions.filter((a) => !covered.includes(a));
+  for (const hash of new Set(others.map((a) => a.artifactHash))) {
+    const statements = others.filter((a) => a.artifactHash === hash);
+    readings.push(await withFates(await onRecord(hash).catch(failed), statements));
   }
-  return questions;
+  return readings;
 }
 
 /** Verifies a saved proof with the keys that domains publish now. @param {string} page */
@@ -104,15 +105,10 @@ function withSteps(reading, steps) {
 }
 
 /**
- * Returns what the node knows today about the file that a proof names, and about the proof's statements.
- * @param {string} question what follows /a/ in the file's link @param {Statement[]} statements
+ * Adds what has become of a proof's statements to the node's present answer about their file.
+ * @param {HTMLElement} today that answer, or why there is none @param {Statement[]} statements
  */
-async function aboutNamedFile(question, statements) {
-  const hash = /^[0-9a-f]{64}/.exec(question)?.[0] ?? statements[0].artifactHash;
-  // A node that lacks a statement in the question may still know something about the file.
-  const today = await onRecord(question)
-    .catch((error) => (question === hash ? Promise.reject(error) : onRecord(hash)))
-    .catch(failed);
+async function withFates(today, statements) {
   if (!today.querySelector(".statement")) return withoutRecord(today);
 
   const fates = await Promise.all(statements.map(({ id }) => fateOf(id, today)));

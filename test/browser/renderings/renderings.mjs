@@ -90,7 +90,8 @@ const sentence = (parts = []) => parts.map((part) => part.text).join("");
 /**
  * Each rendering says which question it can ask, and returns its text. The questions are that of the reader's file,
  * of the link that the reader has opened, of the link that they share, and of the bare hash. `hides` matches
- * the caution with which a rendering may show less than the page. `onlyFiles` marks those that take no claim.
+ * the caution with which a rendering may show less than the page. `refuses` matches a library's error for a file that
+ * cannot be searched for. `onlyFiles` marks those that take no claim.
  */
 export const renderings = [
   {
@@ -164,7 +165,7 @@ export const renderings = [
   { name: "mir lookup with the link", asks: "opened", text: ({ node, link }) => command(node, "lookup", node + link) },
   {
     name: "the Go library",
-    hides: /the file has no content code/, // an error, like that of the other library
+    refuses: /the file has no content code/,
     asks: "file",
     onlyFiles: true,
     text({ node, file }) {
@@ -177,7 +178,7 @@ export const renderings = [
     name: "the JavaScript library",
     asks: "file",
     onlyFiles: true,
-    hides: /^TypeError/, // it throws if the file cannot be searched for
+    refuses: /^TypeError/,
     async text({ node, file }) {
       await page.goto(node);
       const check = async (base64) => {

@@ -99,7 +99,7 @@ export const states = [
   },
   { name: "a copy of a denied file", file: "forwarded-copy.jpg", shows: "news.test says is not theirs" },
   { name: "a node that is out of date", file: "photo.png", node: outdated, shows: "it may have missed" },
-  { name: "a failed search", file: "broken.png", shows: "The search for copies failed" },
+  { name: "a failed search", file: "broken.png", isUnreadable: true, shows: "The search for copies failed" },
   {
     name: "a named speaker",
     file: "named.png",

@@ -2,7 +2,8 @@
 // this rendering can ask. It must have that page's cautions, and either the rest of its answer or a caution about what
 // it hides.
 import assert from "node:assert/strict";
-import { copyFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { files, look, see, site } from "../harness.mjs";
@@ -26,11 +27,12 @@ for (const state of states) {
     asked = await askedOnThePage(state);
     has(asked.answers.own.text, state.shows);
   });
-  for (const { name, asks, hides, onlyFiles, text: render } of renderings) {
+  for (const { name, asks, hides, refuses, onlyFiles, text: render } of renderings) {
     if (onlyFiles && state.claim) continue;
     test(`${state.name}: ${name}`, async () => {
       const { lead, cautions, details } = asked.answers[asks];
       const text = await render(asked);
+      if (refuses && state.isUnreadable) return assert.match(text, refuses);
       const wanted = hides?.test(text) ? cautions : [lead, ...cautions, ...details];
       for (const want of sentencesOf(wanted)) {
         if (asks !== "own" || !want.startsWith(ABOUT_OLD_LINK)) has(text, want);
@@ -64,6 +66,31 @@ test("a proof lends its seal to no invented match", async () => {
   assert.deepEqual([said.verified, said.unverified], [undefined, "linked"]);
   has(command(site, "assertion", "verify", proof), FROM_LINK);
   assert.match(command(site, "assertion", "verify", proof, "--file", "named-copy.jpg"), /^REJECT.*not about this file/);
+});
+
+/** Returns a copy of a proof with another question, and with the checksum that fits it. */
+function withQuestion(proof, question) {
+  const html = readFileSync(join(files, proof), "utf8").replace(/"question": ".*"/, `"question": "${question}"`);
+  const between = (start, end) => html.split(start)[1].split(end)[0];
+  const entities = { "&amp;": "&", "&#39;": "'", "&#34;": '"', "&#43;": "+" };
+  const article = between("<article>", "</article>").replace(/<[^<>]*>/g, "");
+  const text = article.replace(/&#?\w+;/g, (entity) => entities[entity]) + between('id="mir-proof">', "</script>");
+  const sum = createHash("sha256").update(text.replace(/[ \t\r\n]/g, ""));
+  writeFileSync(join(files, "edited.html"), html.replace(/(name="mir-proof" content=")\w+/, `$1${sum.digest("hex")}`));
+  return "edited.html";
+}
+
+test("an edited question neither starts a search nor hides a statement", async () => {
+  const [code] = command(site, "lookup", "photo.png", "--json").match(/ISCC:\w+/);
+  const digits = genuine.replace("assertion_", "");
+  const searching = `${hashOf("named-copy.jpg")}?like=${digits}&similar=${code.replace(":", "%3A")}`;
+  const { text } = await chosen(site, withQuestion(await saved(site, `/proof/${genuine}`), searching));
+  assert.match(text, /saved proof is about news.test says this file is theirs/);
+
+  const proof = await saved(site, (await chosen(site, "fake-copy.jpg")).proof);
+  const unanswerable = withQuestion(proof, `${hashOf("fake-copy.jpg")}?like=${"0".repeat(64)}`);
+  has((await chosen(site, unanswerable)).text, "news.test says this file is not theirs");
+  has(command(site, "lookup", unanswerable), "news.test says this file is not theirs");
 });
 
 test("the proof of a claimed look-alike names the denial wherever it is checked", async () => {

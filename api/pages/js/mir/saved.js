@@ -16,7 +16,8 @@ export const MAX_SAVED_BYTES = 8_388_608; // 8 MiB
 const MAX_SAVED = 50; // assertions
 const MAX_LEVELS = 64;
 
-const QUESTION = /^(claim_|assertion_)?[0-9a-f]{64}(\?[\w%&=~.-]*)?$/;
+// Any other parameter could make a node search, and present a forger's match as its own.
+const QUESTION = /^(claim_|assertion_)?[0-9a-f]{64}([?&](differs|domain|extent|extras|issuer|like|search)=[\w%~.-]*)*$/;
 
 const LT = "<";
 

@@ -2,7 +2,6 @@ package assertion
 
 import (
 	"slices"
-	"strings"
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
@@ -85,8 +84,8 @@ func aboutSimilarFile(r *assertionReport) words.Sentence {
 
 // savedWarning returns what a node's coverage says it may have missed, or "".
 func savedWarning(c *client.Coverage) string {
-	if c != nil && !c.OutOfDate() && len(c.StaleHomes) > 0 {
-		return "It had lost touch with " + strings.Join(c.StaleHomes, ", ") + ", so it may have missed a withdrawal."
+	if c != nil && !c.OutOfDate() && len(c.StaleHomes) > 0 { // their names are unsigned, and so are left out
+		return "It had lost touch with an issuer's home, so it may have missed a withdrawal."
 	}
 	return words.Coverage(c)
 }

@@ -125,8 +125,9 @@ const minEntropyBits = 128
 
 var (
 	idPart = lazyregexp.New(`[\pL\pN]+`)
-	// idWord matches a part of an ID that is probably a fixed word, as in gid://shop/Customer/4711.
-	idWord  = lazyregexp.New(`^(?:\p{Lu}?\p{Ll}{2,16}|\p{Lu}{3,16})$`)
+	// idWords matches a part of an ID that probably has fixed words, as in gid://shop/Customer/4711 or
+	// customerNumber4711.
+	idWords = lazyregexp.New(`^(?:\p{Lu}?\p{Ll}{2,16}(?:\p{Lu}\p{Ll}{2,16})*|\p{Lu}{3,16})(?P<number>[0-9]*)$`)
 	hexPart = lazyregexp.New(`^[0-9a-fA-F]*$`)
 )
 
@@ -135,9 +136,10 @@ var (
 func guessable(user string) bool {
 	var random strings.Builder
 	for _, part := range idPart.FindAllString(user, -1) {
-		if hexPart.MatchString(part) || !idWord.MatchString(part) {
-			random.WriteString(part)
+		if !hexPart.MatchString(part) {
+			part = idWords.ReplaceAllString(part, "${number}")
 		}
+		random.WriteString(part)
 	}
 	text := random.String()
 	characters, alphabet := utf8.RuneCountInString(text), 36.0
