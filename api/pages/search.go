@@ -84,6 +84,9 @@ func ParseSearch(text string) Search {
 	if domain := domainIn(lower); domain != "" && !fileName.MatchString(lower) {
 		return Search{SearchPage, DomainPath(domain)}
 	}
+	if linked := sharelink.QuestionsIn(lower); len(linked) == 1 && len(linked[0].Matches) > 0 {
+		return Search{SearchPage, linked[0].Link("")} // its other digits and IDs belong to its query
+	}
 	switch hash, isQuestion := sharelink.HashBesideID(lower); {
 	case isQuestion:
 		return Search{SearchHash, hash}

@@ -71,6 +71,11 @@ func ParseQuestion(id string, query url.Values) Question {
 		m.Differs = slices.Contains(differing, m.Statement)
 		q.Matches = append(q.Matches, m)
 	}
+	for _, statement := range differing {
+		if !slices.ContainsFunc(q.Matches, func(m Match) bool { return m.Statement == statement }) {
+			q.Matches = append(q.Matches, Match{}) // the link has lost its end, and Check says so
+		}
+	}
 	slices.SortFunc(q.Matches, func(x, y Match) int {
 		return cmp.Or(cmp.Compare(x.Statement, y.Statement), cmp.Compare(x.Outcome, y.Outcome))
 	})
@@ -154,35 +159,4 @@ func QuestionOf(text string) (_ Question, ok bool) {
 		return Question{}, false
 	}
 	return QuestionIn(text, found[1]), true
-}
-
-// QuestionIn returns the question of the link to an ID that stands in a text, such as a message. A mail
-// program may have wrapped the link in its own, escaped it for HTML, or broken its line. Without such a
-// link, the question has only the ID.
-func QuestionIn(text, id string) Question {
-	if unescaped, err := url.PathUnescape(text); err == nil {
-		text = unescaped
-	}
-	words := strings.Fields(strings.ReplaceAll(strings.ToLower(text), "&amp;", "&"))
-	for i, word := range words {
-		if !strings.Contains(word, id) || !strings.ContainsAny(word, "?&") {
-			continue
-		}
-		if q := ParseQuestion(id, parametersIn(word)); q.Check() == nil {
-			return q
-		}
-		return ParseQuestion(id, parametersIn(strings.Join(words[i:], "")))
-	}
-	joined := strings.Join(words, "")
-	if _, rest, found := strings.Cut(joined, id); found && strings.IndexAny(rest, "?&") == 0 {
-		return ParseQuestion(id, parametersIn(rest))
-	}
-	return Question{ID: id}
-}
-
-// parametersIn returns the parameters of a link, and those of any link that it wraps.
-func parametersIn(link string) url.Values {
-	link, _, _ = strings.Cut(link, "#")
-	query, _ := url.ParseQuery(strings.ReplaceAll(link, "?", "&")) // it keeps those that are well-formed
-	return query
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/url"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +36,8 @@ func TestALinkKeepsItsWholeQuestionHoweverItIsPassedOn(t *testing.T) {
 		"broken within a statement":      link[:inLike] + "\n" + link[inLike:],
 		"as for a video's description":   described,
 		"after the hash on another line": wholeQuestion.ID + "\n" + link,
+		"before another link":            link + " https://node.test/a/" + strings.Repeat("d", 64) + "?domain=a.test",
+		"before a number":                link + " 2026 was different",
 	} {
 		if got := sharelink.QuestionIn(text, wholeQuestion.ID); !reflect.DeepEqual(got, wholeQuestion) {
 			t.Errorf("%s, the question is %s, want %s", way, got, wholeQuestion)
@@ -42,6 +45,32 @@ func TestALinkKeepsItsWholeQuestionHoweverItIsPassedOn(t *testing.T) {
 	}
 	if got, ok := sharelink.QuestionOf(wholeQuestion.String()); !ok || !reflect.DeepEqual(got, wholeQuestion) {
 		t.Errorf("QuestionOf() = %s, %v, want %s", got, ok, wholeQuestion)
+	}
+}
+
+func TestALinkSurvivesAnyWidthOfLines(t *testing.T) {
+	dubbed := sharelink.Question{ID: wholeQuestion.ID, Matches: wholeQuestion.Matches[:1]}
+	for _, want := range []sharelink.Question{wholeQuestion, dubbed} {
+		for width := 65; width < 400; width++ {
+			var lines []string
+			for line := range slices.Chunk([]byte(want.Link("https://node.test")), width) {
+				lines = append(lines, string(line))
+			}
+			if strings.Trim(lines[len(lines)-1], "abcdefghijklmnopqrstuvwxyz") == "" {
+				continue // only letters are left, and they look like a word
+			}
+			text := "See " + strings.Join(lines, "\n") + " thanks"
+			if got := sharelink.QuestionsIn(text); !reflect.DeepEqual(got, []sharelink.Question{want}) {
+				t.Errorf("QuestionsIn(%q) = %s, want %s", text, got, want)
+			}
+		}
+	}
+}
+
+func TestALinkThatEndsBeforeItsMatchIsCutOff(t *testing.T) {
+	link, _, _ := strings.Cut(wholeQuestion.Link("https://node.test"), "&like=")
+	if err := sharelink.QuestionIn(link+" thanks", wholeQuestion.ID).Check(); !errors.Is(err, sharelink.ErrCutOff) {
+		t.Errorf("Check() of %s = %v, want %v", link, err, sharelink.ErrCutOff)
 	}
 }
 
