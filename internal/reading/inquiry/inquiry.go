@@ -62,7 +62,7 @@ func (n *Node) Answer(ctx context.Context, q sharelink.Question) (*Answer, error
 	if err != nil {
 		return nil, err
 	}
-	linked, err := n.linkedMatches(ctx, q.Matches)
+	linked, err := n.linkedMatches(ctx, &q)
 	if err != nil {
 		return nil, err
 	}

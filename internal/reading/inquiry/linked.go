@@ -1,6 +1,7 @@
 package inquiry
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -12,15 +13,18 @@ import (
 
 // This file finds the similar files that a link names.
 
-// linkedMatches returns what is said today about the similar files of a link.
-func (n *Node) linkedMatches(ctx context.Context, named []sharelink.Match) (*client.Similar, error) {
+// linkedMatches returns what is said today about the similar files of a question. It updates the question
+// to name today's statements, so that a proof's question names the statements in that proof.
+func (n *Node) linkedMatches(ctx context.Context, q *sharelink.Question) (*client.Similar, error) {
 	linked := new(client.Similar)
-	for _, one := range named {
+	q.Matches = slices.Clone(q.Matches)
+	for i, one := range q.Matches {
 		match, coverage, err := n.linkedMatch(ctx, one.AssertionID())
 		if err != nil {
 			return nil, err
 		}
 		position.NoteLinked(&match, one)
+		q.Matches[i].Statement = strings.TrimPrefix(standingFor(one.AssertionID(), match.Assertions), "assertion_")
 		same := func(other client.Match) bool { return other.Assertions[0].ID == match.Assertions[0].ID }
 		if !slices.ContainsFunc(linked.Matches, same) {
 			linked.Matches = append(linked.Matches, match)
@@ -31,6 +35,18 @@ func (n *Node) linkedMatches(ctx context.Context, named []sharelink.Match) (*cli
 		linked.Coverage = coverage
 	}
 	return linked, nil
+}
+
+// standingFor returns the ID of the statement that stands for a named one among its issuer's statements
+// about the file. That is the named one while it is active, then any active one, and otherwise the first.
+func standingFor(named string, today []client.Assertion) string {
+	active := ""
+	for _, a := range today {
+		if !a.Revoked && (active == "" || a.ID == named) {
+			active = a.ID
+		}
+	}
+	return cmp.Or(active, today[0].ID)
 }
 
 // linkedMatch returns what the issuer of an assertion says about that assertion's file today, so that an
