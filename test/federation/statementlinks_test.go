@@ -165,6 +165,9 @@ var (
 	sharedAddress    = regexp.MustCompile(`"og:url" content="([^"]*)">\s*<meta property="og:image" content="([^"]*)"`)
 )
 
+// aboutNamedStatement is not said again for the link that a reader shares, because that names no statement.
+const aboutNamedStatement = "The statement that this link names has been withdrawn or replaced. "
+
 func (w *world) wantLinksToLead(files map[[32]byte][]linkedStatement) {
 	w.t.Helper()
 	w.awaitAgreement()
@@ -179,8 +182,9 @@ func (w *world) wantLinksToLead(files map[[32]byte][]linkedStatement) {
 				if wrong := misplacedCaution.FindString(got); wrong != "" {
 					w.t.Errorf("at node %d, a preview says %q, want the caution to follow its own signer", node, wrong)
 				}
-				if again, _ := w.previewAt(node, link+"&utm_source=test"); again != got {
-					w.t.Errorf("at node %d, the shared link %s shows %q, want %q", node, link, again, got)
+				want := strings.Replace(got, aboutNamedStatement, "", 1)
+				if again, _ := w.previewAt(node, link+"&utm_source=test"); again != want {
+					w.t.Errorf("at node %d, the shared link %s shows %q, want %q", node, link, again, want)
 				}
 				for _, warning := range domainsWarning.FindAllString(neutral, -1) {
 					if strings.HasPrefix(got, withoutDomain) && !strings.Contains(got, warning) {
