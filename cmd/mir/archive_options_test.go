@@ -59,15 +59,17 @@ func testWiderOptions(t *testing.T, n *newsroom) {
 	n.run(1, "mir assert private --type ISSUED_BY", "(signed: 1, left out: 2)", "had --no-content-code")
 }
 
-// testNarrowerOptions expects narrower options to stay only if the next run repeats them.
+// testNarrowerOptions expects an exclusion to stay, and other narrower options only if the next run
+// repeats them.
 func testNarrowerOptions(_ *testing.T, n *newsroom) {
 	n.write("photos/a.txt", "narrower a")
 	n.run(0, signPhotos, "(signed: 1)")
 	n.write("photos/drafts/b.txt", "narrower draft", "photos/c.txt", "narrower c", "photos/d.md", "narrower d")
 	n.run(0, signPhotos+"--exclude drafts --include c.txt", "(signed: 1, ")
+	n.run(1, signPhotos+"--include '*.txt' --exclude draft", "drafts/b.txt "+secondLook)
 	n.run(0, signPhotos+"--exclude drafts", "(signed: 1, ")
 	n.run(0, signPhotos+"--exclude drafts")
-	byHand := []string{"--credit Anna", "--exclude '*.txt'", "--exclude-credit Wire", "--no-content-code --yes"}
+	byHand := []string{"--credit Anna", "--include '*.md'", "--no-content-code --yes"}
 	for i, once := range byHand {
 		n.run(0, signPhotos+"--exclude drafts "+once)
 		n.write("photos/new.txt", fmt.Sprint("narrower new ", i))

@@ -27,9 +27,9 @@ type baseline struct {
 	// folder, so that the two can be moved together.
 	Source string `json:"source"`
 	Usual  filter `json:"options"`
-	// Part is the filter of the latest run if that left out files which Usual lets through. Such a
-	// run is often made once by hand, and must not stop the nightly one. It becomes usual if the
-	// next run repeats it.
+	// Part is the filter of the latest run if that chose only some of the files which Usual lets
+	// through. Such a run is often made once by hand, and must not stop the nightly one. It becomes
+	// usual if the next run repeats it.
 	Part *filter `json:"part,omitzero"`
 	// Heeds has the sources around or inside this folder whose options also apply to it. They are
 	// those that were known before it, because a later run by hand must not stop the nightly one.
@@ -41,11 +41,14 @@ func (b *baseline) allows(f *filter) bool {
 	return f.isWithin(&b.Usual) || (b.Part != nil && f.isWithin(b.Part))
 }
 
-// follow notes the filter of a run that goes ahead.
+// follow notes the filter of a run that goes ahead. Its exclusions are usual at once, because they
+// may be all that keeps a draft private.
 func (b *baseline) follow(f filter) {
 	f = f.keepingExceptions(&b.Usual)
 	isRepeated := b.Part != nil && f.isWithin(b.Part) && b.Part.isWithin(&f)
 	if !b.Usual.isWithin(&f) && !isRepeated {
+		b.Usual.Exclude = union(b.Usual.Exclude, f.Exclude)
+		b.Usual.ExcludeCredit = union(b.Usual.ExcludeCredit, f.ExcludeCredit)
 		b.Part = &f
 		return
 	}
