@@ -63,7 +63,7 @@ func (a *API) proofPage(c *gin.Context, s *shared) (pages.Saved, error) {
 
 // nothingToProve refuses a proof in the look-up's own words, which say whether the node lacks records.
 func (s *shared) nothingToProve() error {
-	const hint = "that is not evidence of anything. A hash finds no similar files, so look up the file itself"
+	const hint = "that is not evidence of anything. Similar files are only found from a file, and not from its hash"
 	return refusal.New(refusal.NotFound, hint, "no proof can be saved. %s", s.Headline.String())
 }
 

@@ -105,6 +105,20 @@ func (s *Said) linkSuffix(besideCrop bool) string {
 
 var linkSuffix = lazyregexp.New(`-(?P<match>copy|related|layout|part|crop|overlap|scene|still)(?P<percent>\d{0,2})`)
 
+// LinkedAsDifferent reports whether a link says that a difference was found, in a picture or in a track.
+func LinkedAsDifferent(linked sharelink.Match) bool {
+	var m client.Match
+	NoteLinked(&m, linked)
+	outcomes := []client.Comparison{m.Compared, m.Tracks.Frames.Outcome, m.Tracks.Sound.Outcome}
+	return slices.Contains(outcomes, client.ComparedDifferent)
+}
+
+// LinkedAsPartial reports whether a link says that less than the whole of two files was found to match.
+func LinkedAsPartial(linked sharelink.Match) bool {
+	found := linkSuffix.FindStringSubmatch(linked.Outcome)
+	return found != nil && Match(found[linkSuffix.SubexpIndex("match")]) != MatchCopy
+}
+
 // NoteLinked gives a match the outcome that a link states.
 func NoteLinked(m *client.Match, linked sharelink.Match) {
 	like, tracks := CutTracks(linked.Outcome)

@@ -13,14 +13,20 @@ import { hashOf } from "./states.mjs";
 
 export const page = await (await newBrowser()).newPage();
 
-/** Runs the program, whatever its exit code is, and returns both of its streams. */
-export function command(node, ...args) {
+/** Runs the program with a standard input, whatever its exit code is, and returns both of its streams. */
+function commandWith(input, node, ...args) {
   const { stdout, stderr } = spawnSync(process.env.PROGRAM, [...args, "--node", node], {
     cwd: files,
     encoding: "utf8",
+    input,
   });
   return oneLine(`${stdout} ${stderr}`);
 }
+
+export const command = (node, ...args) => commandWith("", node, ...args);
+
+/** Breaks a text's line within its link's first match, as a mail program may. */
+const wrapped = (text) => text.replace(/like=.{20}/, "$&\n");
 
 /** Returns the path and the query of a link, since a mirror's links lead to a public node. */
 const pathOf = (link) => link.replace(/^https?:\/\/[^/]+/, "");
@@ -91,7 +97,8 @@ const sentence = (parts = []) => parts.map((part) => part.text).join("");
  * Each rendering says which question it can ask, and returns its text. The questions are that of the reader's file,
  * of the link that the reader has opened, of the link that they share, and of the bare hash. `hides` matches
  * the caution with which a rendering may show less than the page. `refuses` matches a library's error for a file that
- * cannot be searched for. `onlyFiles` marks those that take no claim.
+ * cannot be searched for. `onlyFiles` marks those that take no claim, and `onlyHashes` those that take no link to a
+ * statement.
  */
 export const renderings = [
   {
@@ -121,7 +128,7 @@ export const renderings = [
     asks: "opened",
     async text({ node, link }) {
       await page.goto(node);
-      await page.locator("#q").fill(`Have you seen https://elsewhere.test${link}.`);
+      await page.locator("#q").fill(wrapped(`Have you seen https://elsewhere.test${link}.`));
       await page.locator("#q").press("Enter");
       return (await shownAnswer()).text;
     },
@@ -163,6 +170,18 @@ export const renderings = [
   { name: "mir proof with the link", asks: "opened", text: ({ node, link }) => proofByCommand(node, node + link) },
   { name: "mir lookup with the file", asks: "file", text: ({ node, file }) => command(node, "lookup", file) },
   { name: "mir lookup with the link", asks: "opened", text: ({ node, link }) => command(node, "lookup", node + link) },
+  {
+    name: "mir lookup with a wrapped message",
+    asks: "opened",
+    text: ({ node, link }) => command(node, "lookup", wrapped(`Look at ${node}${link} soon`)),
+  },
+  {
+    name: "mir lookup with the link as its input",
+    asks: "opened",
+    onlyFiles: true,
+    onlyHashes: true,
+    text: ({ node, link }) => commandWith(`${node}${link}\n`, node, "lookup", "-"),
+  },
   {
     name: "the Go library",
     refuses: /the file has no content code/,

@@ -24,7 +24,7 @@ function anchoredDesk(name, domain) {
 
 const pictures = ["fake", "forwarded", "photo", "named", "moving", "stolen", "disputed", "labelled", "replaced"];
 python(fileURLToPath(new URL("../answers/pictures.py", import.meta.url)), ...pictures);
-const news = anchoredDesk("News", "news.test");
+export const news = anchoredDesk("News", "news.test");
 const other = anchoredDesk("Other", "other.test");
 const robbed = anchoredDesk("Robbed", "robbed.test");
 
@@ -48,7 +48,7 @@ python(
 film("talk", "our results are good");
 speak("dubbed.wav", "our results aren't good");
 ffmpeg("-i talk.webm -i dubbed.wav -map 0:v -map 1 -c:v copy dubbed.webm");
-news("assert", "talk.webm", "--type", "ISSUED_BY", "--detail-code");
+export const talk = news("assert", "talk.webm", "--type", "ISSUED_BY", "--detail-code");
 
 const since = new Date().toISOString();
 says(robbed, "stolen", "NOT_ISSUED_BY");

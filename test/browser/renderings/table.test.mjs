@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { files, look, see, site } from "../harness.mjs";
 import { askedOnThePage, chosen, command, opened, openedProof, page, renderings, saved } from "./renderings.mjs";
-import { genuine, hashOf, states } from "./states.mjs";
+import { genuine, hashOf, news, states, talk } from "./states.mjs";
 
 const FROM_LINK = "The match comes from this link";
 const ABOUT_OLD_LINK = "The statement that this link names"; // a new link names no statement
@@ -27,8 +27,8 @@ for (const state of states) {
     asked = await askedOnThePage(state);
     has(asked.answers.own.text, state.shows);
   });
-  for (const { name, asks, hides, refuses, onlyFiles, text: render } of renderings) {
-    if (onlyFiles && state.claim) continue;
+  for (const { name, asks, hides, refuses, onlyFiles, onlyHashes, text: render } of renderings) {
+    if ((onlyFiles && state.claim) || (onlyHashes && state.link?.includes("assertion_"))) continue;
     test(`${state.name}: ${name}`, async () => {
       const { lead, cautions, details } = asked.answers[asks];
       const text = await render(asked);
@@ -131,4 +131,35 @@ test("a file whose name is a hash is read", () => {
 test("a message with a claim's link and a pseudonym is about the link", () => {
   const { claim } = states.find((state) => state.claim);
   assert.match(command(site, "lookup", `Customer ${"7".repeat(64)} sent ${site}/a/${claim}`), /^ACCEPT/);
+});
+
+test("the check of a statement's signatures keeps the warning of a node that is out of date", () => {
+  const { node } = states.find((state) => state.node !== site);
+  const unknown = "0".repeat(64);
+  for (const args of [
+    ["assertion", "verify", genuine],
+    ["assertion", "verify", `assertion_${unknown}`],
+    ["lookup", `${node}/a/${hashOf("photo.png")}?like=${unknown}`],
+    ["proof", `${node}/a/${hashOf("photo.png")}?like=${unknown}`],
+  ]) {
+    has(command(node, ...args), "so it may have missed");
+  }
+});
+
+test("the check of a proof says that its file is less than a copy", async () => {
+  for (const [file, caution] of [
+    ["dubbed.webm", "its file differs from a similar file"],
+    ["moving.gif", "only a part of its file was compared"],
+  ]) {
+    has(command(site, "assertion", "verify", await saved(site, (await chosen(site, file)).proof)), caution);
+  }
+});
+
+test("the proof of an old link keeps its question after the statement is replaced", async () => {
+  const link = (await chosen(site, "dubbed.webm")).shared;
+  const [id] = talk.match(/assertion_\w{64}/);
+  news("assertion", "supersede", id, "talk.webm", "--type", "ISSUED_BY", "--context", "This is the whole talk.");
+  command(site, "proof", link, "--out", "old-link.html");
+  has((await chosen(site, "old-link.html")).text, "The sound differs");
+  has(command(site, "lookup", "old-link.html"), "The sound differs");
 });

@@ -44,6 +44,7 @@ type artifact struct {
 
 	// What a short text is, or a file that its owner may take for another one.
 	digest      string // the SHA-256 in the text
+	digestText  string // the text itself, if it has that digest
 	digestError error  // why the text's digests name no single SHA-256
 	placeholder string // what it is instead of the real file, as in "is empty"
 	pointer     bool   // the placeholder contains the hash of the real file
@@ -139,6 +140,7 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 			"To check that record, give its ID as the argument: mir lookup ID")
 	}
 	if a.digest != "" {
+		a.digestText = string(textfile.Decode(start))
 		if besideID, isQuestion := sharelink.HashBesideID(string(start)); besideID != "" && !isQuestion {
 			a.digest, a.digestError = "", errIDAndHash
 		}

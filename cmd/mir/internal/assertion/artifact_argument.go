@@ -166,7 +166,7 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 		cli.Note(cmd,
 			"Standard input contains a SHA-256, so the look-up is about the file with that hash. To hash the text "+
 				"itself, use: mir hash -")
-		return remoteArtifact(a.digest), nil
+		return artifactIn(a.digestText, a.digest)
 	case a.pointer && a.digest != "":
 		cli.Note(cmd,
 			"%s %s. The look-up uses the hash in the pointer, so it is about the real file.", a.path, a.placeholder)

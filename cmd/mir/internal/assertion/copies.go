@@ -76,6 +76,7 @@ func askBest(cmd *cobra.Command, node *cli.Client, q *artifact, question check.Q
 			cli.Note(cmd, "warning: %s", warning)
 		}
 		if err != nil {
+			cli.NoteCoverage(cmd, l.Coverage) // the node may lack a statement that a link names
 			return none, unverifiable(one, err)
 		}
 		if checked.SearchErr != nil {

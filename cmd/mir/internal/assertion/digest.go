@@ -11,6 +11,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/sharelink"
 )
 
 const (
@@ -109,6 +110,7 @@ func findDigest(data []byte) (string, error) {
 			characters += len(strings.Trim(word, "-=")) // rules of tables
 		}
 	}
+	preferLinkedFiles(text, found)
 	if count == 0 && isBareDigest(text) {
 		count = 1
 	}
@@ -130,6 +132,19 @@ func findDigest(data []byte) (string, error) {
 	return "", cli.WithHint("something that looks like a hash, but is not a complete SHA-256",
 		"A SHA-256 has 64 hex digits, or is sha256- and 44 characters of base64. To look up the text itself, "+
 			"name its file.")
+}
+
+// preferLinkedFiles corrects the hashes that were found in a text. The digits in a link's query look
+// like hashes but name statements, and the link's own hash looks like a file's name.
+func preferLinkedFiles(text string, found map[string]bool) {
+	for _, link := range sharelink.QuestionsIn(text) {
+		for _, match := range link.Matches {
+			delete(found, match.Statement)
+		}
+		if !link.IsOfAssertion() {
+			found[link.ID] = true
+		}
+	}
 }
 
 // joinWrapped joins each SHA-256 that is wrapped over two lines. Two halves may also be two MD5s:

@@ -80,9 +80,7 @@ func (c *signedChecker) showAssertion(link sharelink.Question) error {
 	id := link.ID
 	proven, _, err := askAssertion(c.node, id)
 	if err != nil {
-		if cli.FaultOf(err).Refusal != nil {
-			cli.WarnOfCoverage(c.cmd, c.node)
-		}
+		cli.WarnIfRefused(c.cmd, c.node, err)
 		return err
 	}
 	options, _, err := c.options()

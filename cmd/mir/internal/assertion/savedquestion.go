@@ -58,6 +58,9 @@ func addUnproved(saved *proof.Saved, reports []*assertionReport) {
 			r.caution(words.Sentence{{Text: "This statement is about another file than the one that the proof " +
 				"names, which is " + r.askedFile + ". " + words.Text("like.linked")}})
 		}
+		for _, limit := range limitsOfMatches(q) {
+			r.caution(words.Sentence{{Text: limit}})
+		}
 		for _, other := range reports {
 			if other.isOfSimilarFile() && !r.isOfSimilarFile() {
 				r.caution(aboutSimilarFile(other))
@@ -70,6 +73,21 @@ func addUnproved(saved *proof.Saved, reports []*assertionReport) {
 			r.caution(words.Sentence{{Text: "The node that saved this proof warned: " + warning}})
 		}
 	}
+}
+
+// limitsOfMatches returns the cautions for a question whose matches are less than whole copies. The details
+// are left to a look-up.
+func limitsOfMatches(q sharelink.Question) (cautions []string) {
+	if slices.ContainsFunc(q.Matches, position.LinkedAsDifferent) {
+		cautions = append(cautions, "The proof's link says that its file differs from a similar file.")
+	}
+	if len(q.Matches) > 0 && (q.Extent != "" || q.Extras != "") {
+		cautions = append(cautions, "The proof's link says that only a part of its file was compared.")
+	}
+	if slices.ContainsFunc(q.Matches, position.LinkedAsPartial) {
+		cautions = append(cautions, "The proof's link says that its file only partly matches a similar file.")
+	}
+	return cautions
 }
 
 // aboutSimilarFile mentions a statement that the proof's link connects with the file in question.

@@ -44,11 +44,9 @@ func NewProofCommand() *cobra.Command {
 	return cmd
 }
 
-func saveProof(cmd *cobra.Command, args []string) (err error) {
-	about := new(artifact)
-	if records, _ := recordArguments(args); records != nil { // one argument cannot be a mixture
-		about = &artifact{hash: records[0].ID, node: records[0].Site, link: records[0].Question(), remote: true}
-	} else if about, err = lookupArtifact(cmd, args[0]); err != nil {
+func saveProof(cmd *cobra.Command, args []string) error {
+	about, err := subjectOfProof(cmd, args[0])
+	if err != nil {
 		return err
 	}
 	path := cmp.Or(cli.Flag(cmd, "out"), "mir-proof-"+about.hash[len(about.hash)-64:][:12]+".html")
@@ -65,6 +63,7 @@ func saveProof(cmd *cobra.Command, args []string) (err error) {
 	}
 	_, page, err := askProof(node, question)
 	if err != nil {
+		cli.WarnIfRefused(cmd, node, err)
 		return err
 	}
 	if path == cli.StdinName {
@@ -78,6 +77,15 @@ func saveProof(cmd *cobra.Command, args []string) (err error) {
 		return cli.PrintJSON(cmd, map[string]string{"file": path})
 	}
 	return cli.Print(cmd, "%s\n", path)
+}
+
+// subjectOfProof returns the file that an argument names. For a record, its hash is that record's ID.
+func subjectOfProof(cmd *cobra.Command, arg string) (*artifact, error) {
+	records, _ := recordArguments([]string{arg}) // one argument cannot be a mixture
+	if records == nil {
+		return lookupArtifact(cmd, arg)
+	}
+	return &artifact{hash: records[0].ID, node: records[0].Site, link: records[0].Question(), remote: true}, nil
 }
 
 // questionToProve returns the question of a link or, for a file, the one that its look-up would share.

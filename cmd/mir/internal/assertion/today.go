@@ -72,7 +72,7 @@ func (f *provedFile) cautionAbout(id string) string {
 	at := slices.IndexFunc(listed, func(said *position.Said) bool { return said.Assertion.ID == id })
 	switch {
 	case at < 0:
-		return f.answer.host + " does not list a statement in this proof, so it may have been withdrawn."
+		return f.answer.host + " does not list a statement in this proof, so it may have been withdrawn or replaced."
 	case listed[at].Assertion.Revoked:
 		return f.answer.host + " says that a statement in this proof has been withdrawn or replaced."
 	}

@@ -118,8 +118,10 @@ func answerToVerify(cmd *cobra.Command, name string) ([]byte, error) {
 		}
 		proven, _, err := askAssertion(node, id)
 		if err != nil {
+			cli.WarnIfRefused(cmd, node, err)
 			return nil, err
 		}
+		cli.WarnOfCoverage(cmd, node)
 		return proven.Raw, nil
 	}
 	data, err := cli.ReadText(cmd, name, proof.MaxSavedBytes)

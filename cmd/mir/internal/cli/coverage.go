@@ -49,7 +49,7 @@ func AskCoverage(ctx context.Context, node *client.Client) (*client.Coverage, er
 	return &details.Coverage, nil
 }
 
-// WarnOfCoverage is [NoteCoverage] for a command that has asked a node about keys.
+// WarnOfCoverage is [NoteCoverage] for a command whose answer has no coverage of its own.
 func WarnOfCoverage(cmd *cobra.Command, node *Client) {
 	api, err := node.Node()
 	if err != nil {
@@ -57,5 +57,13 @@ func WarnOfCoverage(cmd *cobra.Command, node *Client) {
 	}
 	if coverage, err := AskCoverage(cmd.Context(), api); err == nil {
 		NoteCoverage(cmd, coverage)
+	}
+}
+
+// WarnIfRefused is [WarnOfCoverage] if err is the node's refusal, because a node that is out of date may
+// only lack the record so far.
+func WarnIfRefused(cmd *cobra.Command, node *Client, err error) {
+	if FaultOf(err).Refusal != nil {
+		WarnOfCoverage(cmd, node)
 	}
 }
