@@ -34,7 +34,7 @@ func TestNoRendererBuildsEvidence(t *testing.T) {
 		if err != nil || entry.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
-		source, err := os.ReadFile(path) //nolint:gosec // a file of this repository
+		source, err := os.ReadFile(path)
 		if !weighing.Match(source) {
 			return err
 		}
