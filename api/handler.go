@@ -59,7 +59,8 @@ func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
 // dropFinalSlash sends a browser to the page that it means, since people and chat apps add slashes to links.
 func (a *API) dropFinalSlash(c *gin.Context) {
 	r := c.Request
-	if !strings.HasSuffix(r.URL.Path, "/") || r.Method != http.MethodGet || !wire.WantsPage(c) {
+	hasFinalSlash := r.URL.Path != "/" && strings.HasSuffix(r.URL.Path, "/")
+	if !hasFinalSlash || r.Method != http.MethodGet || !wire.WantsPage(c) {
 		return
 	}
 	page := &url.URL{Path: strings.TrimRight(r.URL.Path, "/"), RawQuery: r.URL.RawQuery}
