@@ -63,7 +63,7 @@ func (a *API) proofPage(c *gin.Context, s *shared) (pages.Saved, error) {
 
 // nothingToProve refuses a proof in the look-up's own words, which say whether the node lacks records.
 func (s *shared) nothingToProve() error {
-	const hint = "that is not evidence of anything. Similar files are only found from a file, and not from its hash"
+	const hint = "that is not evidence of anything. If you gave only a hash, look up the file itself to find similar files"
 	return refusal.New(refusal.NotFound, hint, "no proof can be saved. %s", s.Headline.String())
 }
 
