@@ -74,7 +74,13 @@ export const textOf = async (file) => decode(new Uint8Array(await file.arrayBuff
 /** onFiles passes on what is chosen in #files, or dropped on the page. @param {(files: File[]) => void} take */
 export function onFiles(take) {
   const chooser = /** @type {HTMLInputElement} */ (find("#files"));
-  chooser.addEventListener("change", () => (take([...(chooser.files ?? [])]), (chooser.value = "")));
+  const takeChosen = () => {
+    take([...(chooser.files ?? [])]);
+    chooser.value = "";
+  };
+  chooser.addEventListener("change", takeChosen);
+  // Files may have been chosen while the script was loading. They wait until the caller's module has run to its end.
+  if (chooser.files?.length) queueMicrotask(takeChosen);
   for (const type of /** @type {const} */ (["dragover", "dragleave", "drop"])) {
     document.addEventListener(type, (event) => {
       const ownField = event.target instanceof HTMLInputElement && event.target.type === "file";

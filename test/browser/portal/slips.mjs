@@ -1,7 +1,7 @@
-// Double clicks and lost answers.
+// Double clicks, clicks that come before the scripts, and lost answers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { look, mir, newBrowser, newIssuer, see } from "../harness.mjs";
+import { look, mir, newBrowser, newIssuer, otherNode, see } from "../harness.mjs";
 import { photographs } from "./photograph.mjs";
 import * as steps from "./steps.mjs";
 
@@ -33,6 +33,34 @@ function loseNextAnswer(path) {
     throw new TypeError("the connection was cut");
   };
 }
+
+/** Opens a page, and takes a step on it while one of its scripts is still on the way. */
+async function beforeScript(page, path, script, step) {
+  let release;
+  const released = new Promise((resolve) => {
+    release = resolve;
+  });
+  await page.route(`**/${script}`, (route) => released.then(() => route.continue()), { times: 1 });
+  await page.goto(path, { waitUntil: "commit" });
+  await step();
+  release();
+}
+
+test("nothing is lost that a person does before the page's script has arrived", async (t) => {
+  const page = await steps.arrive(t, "/account", "quick@twice.example");
+  await beforeScript(page, "/account", "account.js", () => buttonNamed(page, "Delete the account").click());
+  await page.getByRole("dialog").waitFor();
+
+  await beforeScript(page, "/account", "account.js", async () => {
+    await page.locator("#code").fill("ABCD-EFGH");
+    await page.locator("#code").press("Enter");
+  });
+  await page.locator(".message.bad").waitFor();
+
+  const file = { name: "early.txt", mimeType: "text/plain", buffer: Buffer.from("chosen early") };
+  await beforeScript(page, otherNode, "lookup.js", () => page.locator("#files").setInputFiles(file));
+  await page.locator(".reading .headline").waitFor();
+});
 
 test("a double click withdraws one invitation, and two clicks withdraw two", async (t) => {
   const page = await steps.arrive(t, "/portal", "chief@twice.example");
