@@ -229,6 +229,7 @@ export const renderings = [
 
 /** Returns a state with the page's answer to each question, and with the links that its renderings start from. */
 export async function askedOnThePage(state) {
+  await state.settled?.();
   const file = await chosen(state.node, state.file);
   const own = state.link ? await opened(state.node, state.link) : file;
   const shared = pathOf(own.shared);

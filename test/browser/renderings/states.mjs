@@ -83,13 +83,20 @@ const mirrorArgs = ["mirror", "node1.test", "absent.test", "--listen", new URL(o
 const mirror = spawn(process.env.PROGRAM, mirrorArgs, { cwd: files, stdio: "ignore" });
 after(() => mirror.kill() && once(mirror, "exit"));
 await waitFor(`${site}/assertions?hash=${hashOf("stolen.png")}`, '"keyStolen":true');
-await waitFor(`${outdated}/claims/${claim}`, '"state":"partial"');
-await waitFor(`${outdated}/assertions/${genuine}`, '"anchor":"domain"');
-await waitFor(`${outdated}/assertions/${genuine}`, '"domain":"news.test"');
+
+/**
+ * Waits until the mirror's answers no longer change. For half a minute it waits for the absent node, and gives
+ * another warning. Its states come last in the table, so that the others use that time.
+ */
+async function mirrorSettled() {
+  await waitFor(`${outdated}/claims/${claim}`, '"reasons":["missing-log"]');
+  await waitFor(`${outdated}/assertions/${genuine}`, '"anchor":"domain"');
+  await waitFor(`${outdated}/assertions/${genuine}`, '"domain":"news.test"');
+}
 
 /**
  * Each state has the reader's file, and a text that its page must show. It may have the link that the reader opens,
- * and otherwise that is the one which the file's answer shares.
+ * and otherwise that is the one which the file's answer shares. `settled` waits until its node's answers are stable.
  */
 export const states = [
   {
@@ -98,7 +105,6 @@ export const states = [
     shows: "news.test says is not theirs",
   },
   { name: "a copy of a denied file", file: "forwarded-copy.jpg", shows: "news.test says is not theirs" },
-  { name: "a node that is out of date", file: "photo.png", node: outdated, shows: "it may have missed" },
   { name: "a failed search", file: "broken.png", isUnreadable: true, shows: "The search for copies failed" },
   {
     name: "a named speaker",
@@ -114,10 +120,18 @@ export const states = [
   { name: "a replaced statement", file: "replaced.png", link: `/a/${replaced}`, shows: "withdrawn or replaced" },
   { name: "a claim", file: "claim.json", claim, shows: "a transaction was completed" },
   {
+    name: "a node that is out of date",
+    file: "photo.png",
+    node: outdated,
+    settled: mirrorSettled,
+    shows: "it may have missed",
+  },
+  {
     name: "a claim at a node that is out of date",
     file: "claim.json",
     claim,
     node: outdated,
+    settled: mirrorSettled,
     shows: "may have missed",
   },
 ].map((state) => ({ node: site, ...state }));

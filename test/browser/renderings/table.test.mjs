@@ -133,8 +133,9 @@ test("a message with a claim's link and a pseudonym is about the link", () => {
   assert.match(command(site, "lookup", `Customer ${"7".repeat(64)} sent ${site}/a/${claim}`), /^ACCEPT/);
 });
 
-test("the check of a statement's signatures keeps the warning of a node that is out of date", () => {
-  const { node } = states.find((state) => state.node !== site);
+test("the check of a statement's signatures keeps the warning of a node that is out of date", async () => {
+  const { node, settled } = states.find((state) => state.node !== site);
+  await settled();
   const unknown = "0".repeat(64);
   for (const args of [
     ["assertion", "verify", genuine],
