@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/sumdb/note"
@@ -77,11 +78,30 @@ func (w *world) agree(ctx context.Context) error {
 		if err := w.inStep(ctx, i); err != nil {
 			return err
 		}
+		if err := w.knowsItIsInStep(ctx, i); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// awaitAgreement waits until the nodes that run hold the same.
+// knowsItIsInStep returns an error while the i-th node's answers say that it lacks a part of a running
+// node's log. A node judges its coverage on a timer, so that lags behind its store.
+func (w *world) knowsItIsInStep(ctx context.Context, i int) error {
+	details, err := w.Client(i).Coverage(ctx)
+	if err != nil {
+		return err
+	}
+	for _, l := range details.Logs {
+		runs := slices.ContainsFunc(w.Running(), func(other int) bool { return w.Node(other).Domain == l.Domain })
+		if runs && l.State == client.CoverageMissing {
+			return fmt.Errorf("%s covers the log as %+v, want nothing missing", w.Node(i).Name, l)
+		}
+	}
+	return nil
+}
+
+// awaitAgreement waits until the nodes that run hold the same, and say so in their answers.
 func (w *world) awaitAgreement() {
 	w.t.Helper()
 	w.Await("all nodes agree", w.agree)
