@@ -168,6 +168,7 @@ func (f *Federation) judge(ctx context.Context) {
 			l.Source = client.SourceRelayed
 			l.Closed = f.registry.Closed(relayed.Origin.Domain)
 			l.RelayDown = !inContact[relayed.Via]
+			l.Unrelayed = copies != nil && copies.LacksUnrelayed(relayed.Origin.Domain)
 		})
 	}
 	if f.o.OnlyReads != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"mirnode/gossip/mirror"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -13,8 +14,8 @@ import (
 // inquiryTimeout bounds finding a log's own node and reading its checkpoint.
 const inquiryTimeout = 20 * time.Second
 
-// askOverdue asks the own nodes of the logs whose news is overdue, which leads round a dead relay. The
-// tracker bounds these inquiries and backs off.
+// askOverdue asks the own nodes of the logs whose news is overdue, which leads round a dead relay, and
+// of those with bodies that no relay has. The tracker bounds these inquiries and backs off.
 func (f *Federation) askOverdue(ctx context.Context) {
 	for _, origin := range f.coverage.Overdue(f.o.Now()) {
 		f.workers.Go(func() {
@@ -25,6 +26,27 @@ func (f *Federation) askOverdue(ctx context.Context) {
 			f.coverage.Asked(origin, err, f.o.Now())
 		})
 	}
+	for _, origin := range f.coverage.OverdueBodies(f.o.Now()) {
+		f.workers.Go(func() {
+			err := f.askForBodies(ctx, origin.Domain)
+			if err != nil && ctx.Err() == nil {
+				f.log.Debug("a log's own node did not return missing bodies", "origin", origin, "error", err)
+			}
+			f.coverage.AskedForBodies(origin, err, f.o.Now())
+		})
+	}
+}
+
+// askForBodies fetches the bodies that no relay has from the node of a domain.
+func (f *Federation) askForBodies(ctx context.Context, domain string) error {
+	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
+	defer cancel()
+	copies := f.mirror.(*mirror.Mirror) // no other reports such bodies
+	return copies.FetchUnrelayed(ctx, domain, func(ctx context.Context) (peers.Peer, error) {
+		ctx, cancel := context.WithTimeout(ctx, inquiryTimeout)
+		defer cancel()
+		return f.registry.NodeOf(ctx, domain)
+	})
 }
 
 // askOwnNode reads a log's checkpoint from its own node, and tells the tracker the size.

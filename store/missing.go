@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/protocol"
@@ -143,6 +144,38 @@ func (s *Store) MissingOf(
 		}
 	}
 	return positions, nil
+}
+
+// MissingDespite returns up to limit missing bodies in the logs of a node, by its domain, that were
+// asked for at least so many times. They are in log order, and none is a claim or postponed.
+func (s *Store) MissingDespite(ctx context.Context, domain string, attempts, limit int) (list []MissingRecord, _ error) {
+	logs := slices.DeleteFunc(s.logs.of(domain), func(log *originLog) bool {
+		state := s.logs.snapshot(log)
+		return state.Missing == state.Postponed // there may be millions of those
+	})
+	err := s.view(ctx, func(tx kv.Tx) error {
+		waiting := s.db.Backlog(tx)
+		for _, log := range logs {
+			for index := range waiting.MissingIn(log.number, false) {
+				if len(list) == limit {
+					return nil
+				}
+				miss, _ := waiting.Missing(log.number, index)
+				if int(miss.Attempts) < attempts {
+					continue
+				}
+				one, err := s.exportMissing(tx, []backlog.Miss{miss})
+				if err != nil {
+					return err
+				}
+				if one[0].Kind != protocol.KindClaim {
+					list = append(list, one[0])
+				}
+			}
+		}
+		return nil
+	})
+	return list, err
 }
 
 // CorrectWaits makes the quarantined and the missing bodies due now whose next attempt is further

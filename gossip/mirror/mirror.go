@@ -18,7 +18,8 @@
 //
 // A held record is served from then on. [Mirror.Retry] tries quarantined records again, and
 // [Mirror.RetryMissing] looks for missing bodies, and for those that were postponed because they
-// exceeded a storage budget (budget.go, postponed.go).
+// exceeded a storage budget (budget.go, postponed.go). [Mirror.FetchUnrelayed] asks a relayed log's own
+// node for the bodies that no peer has.
 //
 // Requests are sized to each peer's pace (portions.go), and an interrupted pull keeps what has
 // arrived (interrupted.go).
@@ -243,6 +244,9 @@ type Mirror struct {
 	signed    signedSizes
 	heldBack  heldBackLogs
 	merges    merges
+	unrelayed sync.Map // the domains for which LacksUnrelayed is true
+	// retrying holds a token from reading a list of missing bodies until their outcomes are stored.
+	retrying chan struct{}
 	// owners has the issuer of each missing issuer record, and unexplained the logs whose peers could not
 	// name one. See homeowners.go.
 	owners      recent.Cache[positionName, vindex.Key]
@@ -290,6 +294,7 @@ func New(o Options) (*Mirror, error) {
 		resolver:  resolverHealth{check: o.CheckResolver},
 		quorum:    o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),
+		retrying: make(chan struct{}, 1),
 	}
 	for _, domain := range o.TrustErasures {
 		m.trusted[domain] = true
@@ -307,6 +312,7 @@ func New(o Options) (*Mirror, error) {
 		return nil, err
 	}
 	m.budgets.init(&m.limits)
+	m.recallUnrelayed()
 	m.observed = verifier.New(observedSource{}, verifier.Options{ExpandedKeys: 64, Now: o.Now})
 	return m, m.checkCheckpoints(context.Background())
 }

@@ -35,6 +35,11 @@ func (m *Mirror) RetryMissing(ctx context.Context) (done int, next time.Time, er
 	if err := m.correctWaits(ctx); err != nil {
 		return 0, now.Add(retryEvery), err
 	}
+	release, err := m.lockRetries(ctx)
+	if err != nil {
+		return 0, now.Add(retryEvery), err
+	}
+	defer release()
 	// The rounds go on while postponed bodies fit or shelved claims are due, and each begins with
 	// those that could not be fetched.
 	for began := time.Now(); ; {
@@ -69,6 +74,8 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 	for i := range outcomes {
 		if outcomes[i].State != store.Missing {
 			resolved++
+		} else if list[i].Kind != protocol.KindClaim && list[i].Attempts+1 >= relayAttempts {
+			m.unrelayed.Store(domainOf(log), true)
 		}
 	}
 	if resolved > 0 {
@@ -79,15 +86,20 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 
 // fetchMissing fetches and verifies missing bodies of one log, and stores and returns their outcomes.
 func (m *Mirror) fetchMissing(ctx context.Context, log string, list []store.MissingRecord) ([]store.Outcome, error) {
-	outcomes, err := m.fetchAgain(ctx, log, list)
+	outcomes, err := m.fetchAgain(ctx, m.gatherMissing, log, list)
 	if err != nil {
 		return nil, err
 	}
 	return outcomes, m.storeMissing(ctx, log, list, outcomes)
 }
 
+// gatherer gets the wanted bodies of a log, as far as it can, and stores them in all.
+type gatherer func(ctx context.Context, origin protocol.Origin, want []wanted, all []found)
+
 // fetchAgain sorts missing bodies of one log, and fetches and verifies them.
-func (m *Mirror) fetchAgain(ctx context.Context, log string, list []store.MissingRecord) ([]store.Outcome, error) {
+func (m *Mirror) fetchAgain(
+	ctx context.Context, gather gatherer, log string, list []store.MissingRecord,
+) ([]store.Outcome, error) {
 	origin, err := protocol.ParseOrigin(log)
 	if err != nil {
 		return nil, storeFailure("reading what is missing", err)
@@ -103,7 +115,7 @@ func (m *Mirror) fetchAgain(ctx context.Context, log string, list []store.Missin
 	if err != nil {
 		return nil, err
 	}
-	verified, err := m.verifyMissing(ctx, origin, want, m.missingLoggedAt(list, indexes))
+	verified, err := m.verifyMissing(ctx, gather, origin, want, m.missingLoggedAt(list, indexes))
 	if err != nil {
 		return nil, err
 	}
@@ -134,12 +146,12 @@ func (m *Mirror) storeMissing(ctx context.Context, log string, list []store.Miss
 // verifyMissing fetches bodies and verifies them. Those that there was no time to verify stay
 // missing. The error is the context's.
 func (m *Mirror) verifyMissing(
-	ctx context.Context, origin protocol.Origin, want []wanted, logged []time.Time,
+	ctx context.Context, gather gatherer, origin protocol.Origin, want []wanted, logged []time.Time,
 ) ([]store.Outcome, error) {
 	all := make([]found, len(want))
 	if len(want) > 0 {
 		bounded, cancel := context.WithTimeout(ctx, retryLogTime)
-		m.gatherMissing(bounded, origin, want, all)
+		gather(bounded, origin, want, all)
 		cancel()
 	}
 	bounded, cancel := context.WithTimeout(ctx, retryLogTime)

@@ -159,7 +159,7 @@ func (m *Mirror) advanceShelfPass(
 // fetchRequests is like fetchMissing, but leaves the erasure requests on the shelf that still have to wait. Storing
 // that outcome would cost a commit and a charge for each of them, every day.
 func (m *Mirror) fetchRequests(ctx context.Context, log string, list []store.MissingRecord) ([]store.Outcome, error) {
-	outcomes, err := m.fetchAgain(ctx, log, list)
+	outcomes, err := m.fetchAgain(ctx, m.gatherMissing, log, list)
 	if err != nil {
 		return nil, err
 	}

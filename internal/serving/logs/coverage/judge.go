@@ -28,6 +28,7 @@ type Log struct {
 	HeldBack  bool   // a record of an issuer is missing, in quarantine or postponed
 	Failure   string // why the last request to the log's node failed, if that node is a peer
 	RelayDown bool   // the log is relayed, and the peer that relays it does not answer
+	Unrelayed bool   // the log is relayed, and its node may have missing bodies that no relay has
 	Closed    bool   // its node has closed; see package closure
 	OtherKey  string // see [client.CoveredLog]
 }
@@ -218,7 +219,8 @@ func (t *Tracker) forgetObsolete(f Facts) {
 func (t *Tracker) advance(now time.Time) {
 	for _, l := range t.logs {
 		if l.asOf.After(now) { // the clock was set back
-			l.asOf, l.known, l.notBefore = now, now, now
+			l.asOf, l.known = now, now
+			l.news.notBefore, l.bodies.notBefore = now, now
 			l.sights = nil
 			l.awaited = sight{}
 		}

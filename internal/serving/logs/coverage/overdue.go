@@ -11,19 +11,26 @@ import (
 	"mirnode/protocol"
 )
 
-// MaxInquiries bounds the logs whose own nodes are being asked at one time.
+// MaxInquiries bounds the logs whose own nodes are being asked for news at one time. As many may be
+// asked for bodies.
 const MaxInquiries = 16
+
+// pacing spaces out one kind of question to a log's own node.
+type pacing struct {
+	asking    bool
+	notBefore time.Time
+	pause     time.Duration // after the last failure; 0 if there has been an answer since
+}
 
 // inquiry decides when a log's own node is asked. There is no mode to leave when a relay returns: its
 // news keeps the log from becoming overdue again.
 type inquiry struct {
 	usual     time.Duration // the age that the log's time usually reaches before news arrives
 	jitter    float64       // from 0 to 1, so that the other nodes ask at other times
-	asking    bool
-	notBefore time.Time
-	pause     time.Duration // after the last failure; 0 if there has been news since
-	failure   string        // its error
+	failure   string        // the error of the last question for news, until there is news
 	bypassing bool          // the log's node has answered while the relay was down
+	// The questions are paced separately, so that a node which is slow with bodies delays no news.
+	news, bodies pacing
 }
 
 // newInquiry returns the state of a log whose usual age is not known yet.
@@ -49,23 +56,36 @@ func (t *Tracker) noteNews(l *tracked, before, now time.Time) {
 		age := min(now.Sub(before), t.patience(l))
 		l.usual = max(age, l.usual-(l.usual-age)/8)
 	}
-	if l.pause > 0 && now.Sub(l.asOf) < t.patience(l) {
-		l.pause, l.failure = 0, ""
-		l.notBefore = now
+	if l.news.pause > 0 && now.Sub(l.asOf) < t.patience(l) {
+		l.news.pause, l.failure = 0, ""
+		l.news.notBefore = now
 	}
 }
 
-// Overdue returns the logs whose own nodes should be asked now, as of the last judgement. The caller
-// reports each answer to Saw, and must call Asked once for each log.
+// Overdue returns the logs whose own nodes should be asked for news now, as of the last judgement. The
+// caller reports each answer to Saw, and must call Asked once for each log.
 func (t *Tracker) Overdue(now time.Time) []protocol.Origin {
+	return t.begin(now, func(l *tracked) (*pacing, bool) { return &l.news, t.isOverdue(l, now) })
+}
+
+// OverdueBodies returns the logs whose own nodes should be asked now for the bodies that no relay has,
+// as of the last judgement. The caller must call AskedForBodies once for each log.
+func (t *Tracker) OverdueBodies(now time.Time) []protocol.Origin {
+	return t.begin(now, func(l *tracked) (*pacing, bool) { return &l.bodies, l.facts.Unrelayed })
+}
+
+// begin chooses the logs whose nodes get one kind of question now. The function returns the pacing of
+// that question for a log, and whether there is reason to ask it.
+func (t *Tracker) begin(now time.Time, question func(*tracked) (*pacing, bool)) []protocol.Origin {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var due []*tracked
 	room := MaxInquiries
 	for _, l := range t.logs {
-		if l.asking {
+		pace, needed := question(l)
+		if pace.asking {
 			room--
-		} else if t.isOverdue(l, now) {
+		} else if needed && !now.Before(pace.notBefore) && !l.facts.Frozen {
 			due = append(due, l)
 		}
 	}
@@ -77,15 +97,15 @@ func (t *Tracker) Overdue(now time.Time) []protocol.Origin {
 			break
 		}
 		room--
-		l.asking = true
+		pace, _ := question(l)
+		pace.asking = true
 		origins = append(origins, l.origin)
 	}
 	return origins
 }
 
 func (t *Tracker) isOverdue(l *tracked, now time.Time) bool {
-	starting := now.Sub(l.known) < t.grace // the relays get the first chance
-	if starting || now.Before(l.notBefore) || l.facts.Frozen {
+	if now.Sub(l.known) < t.grace { // the relays get the first chance
 		return false
 	}
 	switch l.facts.Source {
@@ -106,17 +126,34 @@ func (t *Tracker) Asked(origin protocol.Origin, err error, now time.Time) {
 	if l == nil {
 		return
 	}
-	l.asking = false
 	l.bypassing = err == nil && l.facts.RelayDown
+	l.failure = ""
+	if err != nil {
+		l.failure = err.Error()
+	}
+	t.end(l, &l.news, err, now)
+}
+
+// AskedForBodies ends an inquiry that OverdueBodies has begun, and pauses as Asked does.
+func (t *Tracker) AskedForBodies(origin protocol.Origin, err error, now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if l := t.byOrigin[origin]; l != nil {
+		t.end(l, &l.bodies, err, now)
+	}
+}
+
+// end decides when a question may be asked again. The caller holds mu.
+func (t *Tracker) end(l *tracked, pace *pacing, err error, now time.Time) {
+	pace.asking = false
 	if err == nil {
-		l.pause, l.failure = 0, ""
-		l.notBefore = now.Add(t.grace)
+		pace.pause = 0
+		pace.notBefore = now.Add(t.grace)
 		return
 	}
-	l.failure = err.Error()
-	l.pause = min(max(2*l.pause, t.grace), t.staleAfter)
-	l.notBefore = now.Add(l.pause/2 + l.partOf(l.pause/2))
+	pace.pause = min(max(2*pace.pause, t.grace), t.staleAfter)
+	pace.notBefore = now.Add(pace.pause/2 + l.partOf(pace.pause/2))
 	if t.isExcused(l, now) {
-		l.notBefore = now.Add(closure.AskEvery)
+		pace.notBefore = now.Add(closure.AskEvery)
 	}
 }

@@ -94,6 +94,32 @@ func TestALogsOwnNodeIsAskedOnlyWhileItsNewsIsOverdue(t *testing.T) {
 	}
 }
 
+func TestBodiesAreAskedForAtTheirOwnPace(t *testing.T) {
+	a, far := newNode("a.example", "far.example", client.SourceRelayed), origin("far.example")
+	a.judge(0)
+	if got := a.OverdueBodies(start); got != nil {
+		t.Errorf("while nothing is missing, %v are asked for bodies, want nobody", got)
+	}
+	a.logs[far] = coverage.Log{Source: client.SourceRelayed, Unrelayed: true}
+	var asked []time.Duration
+	for at := time.Duration(0); at < time.Hour; at += 5 * time.Second {
+		a.judge(at)
+		for range a.OverdueBodies(start.Add(at)) {
+			asked = append(asked, at)
+			a.AskedForBodies(far, errors.New("it is down"), start.Add(at))
+		}
+	}
+	if len(asked) < 8 || len(asked) > 17 {
+		t.Errorf("a dead node was asked after %v, want pauses that grow to between five and ten minutes", asked)
+	}
+	later := start.Add(2 * time.Hour)
+	first, again, news := a.OverdueBodies(later), a.OverdueBodies(later), a.Overdue(later)
+	if len(first) != 1 || len(again) != 0 || len(news) != 1 {
+		t.Errorf("%v are asked for bodies, and meanwhile %v again and %v for news, want one question of each kind",
+			first, again, news)
+	}
+}
+
 func TestHangingStrangersLeaveRoomForMembers(t *testing.T) {
 	a, b := chain()
 	for i := range 2 * coverage.MaxInquiries {
