@@ -59,6 +59,8 @@ func NewRelay(nodeKey ed25519.PrivateKey, logger *slog.Logger) (*Relay, error) {
 			DialContext: dialProcess, TLSClientConfig: config,
 			TLSHandshakeTimeout: headerTime, ResponseHeaderTimeout: writeTime, IdleConnTimeout: idleTime / 2,
 			MaxIdleConnsPerHost: 256, DisableCompression: true,
+			// If the body were sent at once, a leader that refuses it unread would reset the connection.
+			ExpectContinueTimeout: headerTime,
 		},
 		ErrorLog: connectionLog(logger, false),
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) {
