@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
@@ -16,6 +17,7 @@ import (
 
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/discovery/internal/guard"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/seam"
 )
 
@@ -90,6 +92,7 @@ func newHTTPClient(cfg Config, resolve *dnsclient.Client) *http.Client {
 	g := guard.New(uint16(cfg.WellKnownPort), cfg.AllowRanges) // withDefaults checked the port's range
 	d := guardedDialer{
 		resolve: resolve, guard: g, dialer: g.Dialer(dialTimeout), timeout: cfg.HTTPTimeout, proxies: cfg.proxies(),
+		logger: cfg.Logger,
 	}
 	transport := &guardedTransport{
 		port: strconv.Itoa(cfg.WellKnownPort),
@@ -119,11 +122,22 @@ type guardedDialer struct {
 	timeout time.Duration
 	source  netip.Addr // source address of connections; the zero Addr: the system chooses
 	proxies *proxies
+	logger  *slog.Logger
 }
 
-// dial resolves the host and tries its permitted addresses in turn. It waits for an address family
-// that is slow to resolve only if it cannot connect to the other.
+// dial connects to an address. The transport calls it in a goroutine of its own, which no caller's
+// recover covers.
 func (d guardedDialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := contain.Value(d.logger, func() (net.Conn, error) { return d.resolveAndDial(ctx, network, address) })
+	if contain.IsBug(err) {
+		return nil, errBug
+	}
+	return conn, err
+}
+
+// resolveAndDial resolves the host and tries its permitted addresses in turn. It waits for an
+// address family that is slow to resolve only if it cannot connect to the other.
+func (d guardedDialer) resolveAndDial(ctx context.Context, network, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/recent"
 	"mirnode/protocol"
 )
@@ -16,6 +17,7 @@ import (
 var (
 	errBusy   = errors.New("this node has too many concurrent look-ups")
 	errClosed = errors.New("this node is stopping")
+	errBug    = errors.New("a bug in this program keeps it from reading the answer")
 	errBudget = errors.New("the rate limit for look-ups of the domain has been reached")
 )
 
@@ -167,7 +169,10 @@ func (d *Discoverer) attemptCall(domain string, at *registrableDomain, c *call) 
 	var found *entry
 	if err == nil {
 		began = d.cfg.Now()
-		found = d.lookUp(ctx, domain)
+		found, err = contain.Value(d.cfg.Logger, func() (*entry, error) { return d.lookUp(ctx, domain), nil })
+		if err != nil {
+			err = &protocol.UnreachableError{Domain: domain, RetryAfter: d.cfg.FailureTTL, Err: errBug}
+		}
 		finished = d.cfg.Now()
 		release()
 	} else {
@@ -197,8 +202,8 @@ func (d *Discoverer) lookUp(ctx context.Context, domain string) *entry {
 	defer d.stats.inFlight.Add(-1)
 	at := d.cfg.Now()
 	document := make(chan ChannelReport, 1)
-	go func() { document <- d.readWellKnown(ctx, domain) }()
-	dns := d.readDNS(ctx, domain)
+	go func() { document <- d.readChannel(ctx, domain, protocol.WellKnown) }()
+	dns := d.readChannel(ctx, domain, protocol.DNS)
 	wellKnown := <-document
 	if wellKnown.insideResolver && dns.Status == StatusAbsent {
 		dns = d.finish(ChannelReport{Where: dns.Where, FetchedAt: at}, StatusUnreachable, "the resolver cannot tell")
@@ -217,6 +222,19 @@ func (d *Discoverer) lookUp(ctx context.Context, domain string) *entry {
 	e := newEntry(r, d.cfg.Now())
 	e.inDocument = inDocument
 	return e
+}
+
+// readChannel reads one of a domain's channels. An answer that sets off a bug counts as no answer.
+func (d *Discoverer) readChannel(ctx context.Context, domain string, channel protocol.Channel) ChannelReport {
+	read, where := d.readDNS, keyLabel+domain
+	if channel == protocol.WellKnown {
+		read, where = d.readWellKnown, d.wellKnownURL(domain)
+	}
+	report, bug := contain.Value(d.cfg.Logger, func() (ChannelReport, error) { return read(ctx, domain), nil })
+	if bug != nil {
+		return d.finish(ChannelReport{Where: where, FetchedAt: d.cfg.Now()}, StatusUnreachable, errBug.Error())
+	}
+	return report
 }
 
 // retained returns the new report of a channel. If the channel did not answer, it adds the keys of

@@ -94,7 +94,7 @@ func NewPeerClient(cfg Config, o PeerOptions) (*PeerClient, error) {
 		resolve: resolve, guard: g, stall: o.StallTimeout, port: cfg.WellKnownPort,
 		dialer: guardedDialer{
 			resolve: resolve, guard: g, dialer: dialer, timeout: cfg.HTTPTimeout, source: o.Source.Unmap(),
-			proxies: cfg.proxies(),
+			proxies: cfg.proxies(), logger: cfg.Logger,
 		},
 	}
 	c.base = newPeerTransport(&http.Transport{

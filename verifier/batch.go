@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"mirnode/internal/base/contain"
 	"mirnode/protocol"
 	"mirnode/verifier/internal/hotkey"
 )
@@ -17,7 +18,7 @@ type Outcome struct {
 
 // VerifyBatch verifies the claims concurrently. It returns for each, in the same order, exactly
 // what VerifyClaim would return. If the context ends, the claims that are not started get its
-// error.
+// error. A panic while a claim is verified, also one of the key source, becomes that claim's error.
 func (v *Verifier) VerifyBatch(ctx context.Context, claims []*protocol.Claim, p Policy) []Outcome {
 	outcomes := make([]Outcome, len(claims))
 	var next atomic.Int64
@@ -27,9 +28,9 @@ func (v *Verifier) VerifyBatch(ctx context.Context, claims []*protocol.Claim, p 
 			// A worker takes one claim at a time, so that a slow look-up holds up no other claim.
 			w := batchWorker{verifier: v}
 			for i := next.Add(1) - 1; i < int64(len(claims)); i = next.Add(1) - 1 {
-				w.begin(ctx, claims[i], p, &outcomes[i])
+				w.verify(ctx, claims[i], p, &outcomes[i])
 			}
-			w.finish()
+			w.flush()
 		})
 	}
 	workers.Wait()
@@ -48,7 +49,37 @@ type batchWorker struct {
 type pendingClaim struct {
 	claim   *protocol.Claim
 	key     *hotKey
+	verdict Verdict // of the earlier steps
 	outcome *Outcome
+}
+
+// verify takes one claim, and finishes the pending ones when there are enough of them.
+func (w *batchWorker) verify(ctx context.Context, c *protocol.Claim, p Policy, o *Outcome) {
+	if bug := contain.Call(nil, func() error { w.begin(ctx, c, p, o); return nil }); bug != nil {
+		*o = Outcome{Err: bug}
+		w.finishSingly()
+	}
+	if len(w.pending) == hotkey.BatchSize {
+		w.flush()
+	}
+}
+
+// flush completes the pending outcomes, even if one of the claims sets off a bug.
+func (w *batchWorker) flush() {
+	if bug := contain.Call(nil, func() error { w.finish(); return nil }); bug != nil {
+		w.finishSingly()
+	}
+}
+
+// finishSingly completes the pending outcomes after a panic, when the shared work cannot be trusted.
+func (w *batchWorker) finishSingly() {
+	for _, p := range w.pending {
+		p.outcome.Verdict, p.outcome.Err = contain.Value(nil, func() (Verdict, error) {
+			return w.verifier.bySignature(p.verdict, p.claim, p.key)
+		})
+		p.outcome.Verdict.Claim = p.claim
+	}
+	*w = batchWorker{verifier: w.verifier}
 }
 
 // begin verifies a claim, or leaves the end of its verification to finish.
@@ -62,14 +93,11 @@ func (w *batchWorker) begin(ctx context.Context, c *protocol.Claim, p Policy, o 
 	case nil: // an earlier step has decided
 	case *hotKey:
 		w.signatures.Add(key.table, c.Canonical(), c.Signature())
-		w.pending = append(w.pending, pendingClaim{c, key, o})
+		w.pending = append(w.pending, pendingClaim{c, key, o.Verdict, o})
 	default:
 		o.Verdict, o.Err = w.verifier.bySignature(o.Verdict, c, key)
 	}
 	o.Verdict.Claim = c
-	if len(w.pending) == hotkey.BatchSize {
-		w.finish()
-	}
 }
 
 // finish completes the pending outcomes. A signature that fails is checked again as a single one,
@@ -79,9 +107,9 @@ func (w *batchWorker) finish() {
 	for i, p := range w.pending {
 		o := p.outcome
 		if valid[i] {
-			o.Verdict = w.verifier.accept(o.Verdict, p.claim, FormText)
+			o.Verdict = w.verifier.accept(p.verdict, p.claim, FormText)
 		} else {
-			o.Verdict, o.Err = w.verifier.bySignature(o.Verdict, p.claim, p.key)
+			o.Verdict, o.Err = w.verifier.bySignature(p.verdict, p.claim, p.key)
 		}
 		o.Verdict.Claim = p.claim
 	}

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -104,4 +105,41 @@ func TestSilentDomainHoldsUpNoOtherClaim(t *testing.T) {
 			}
 		}
 	})
+}
+
+// panicking is a key source with a bug that one key sets off.
+type panicking struct {
+	verifier.KeySource
+	fingerprint string
+}
+
+func (p panicking) FindKey(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, error) {
+	if fingerprint == p.fingerprint {
+		panic("a bug")
+	}
+	return p.KeySource.FindKey(ctx, domain, fingerprint)
+}
+
+// The good key gets its table on the way, so some of its claims are pending when the panic comes.
+func TestAPanicCostsOneClaimOfABatch(t *testing.T) {
+	good, bad := newKey(1), newKey(2)
+	var claims []*protocol.Claim
+	for i := range 300 {
+		key, form := good, (*protocol.Claim).Canonical
+		switch i % 7 {
+		case 0:
+			key = bad
+		case 6:
+			form = func(*protocol.Claim) []byte { return []byte("something else") }
+		}
+		claims = append(claims, signed(t, key, document(key, shop, at(-i), `{"count":1}`), form))
+	}
+	keys := panicking{verifier.StaticKeys(published(good)), claims[0].KeyFingerprint}
+	v := verifier.New(keys, verifier.Options{Now: clock, Parallel: 1})
+	for i, got := range v.VerifyBatch(t.Context(), claims, verifier.Policy{}) {
+		wantBug, wantAccepted := i%7 == 0, i%7 != 0 && i%7 != 6
+		if contain.IsBug(got.Err) != wantBug || (got.Err == nil && got.Verdict.Accepted()) != wantAccepted {
+			t.Errorf("claim %d: got %+v, want a bug: %v, accepted: %v", i, got, wantBug, wantAccepted)
+		}
+	}
 }

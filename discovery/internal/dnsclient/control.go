@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"mirnode/internal/base/contain"
 )
 
 // This file decides whether to believe a resolver that says "nothing". A hotel's log-in page or a broken
@@ -91,7 +93,9 @@ func (c *Client) passesAny(ctx context.Context, r resolver, names []string) bool
 		if isNew {
 			go func() {
 				defer close(o.done)
-				o.passed = c.askControl(context.WithoutCancel(ctx), r, name) // other look-ups may wait for it
+				o.passed, _ = contain.Value(c.logger, func() (bool, error) {
+					return c.askControl(context.WithoutCancel(ctx), r, name), nil // other look-ups may wait for it
+				})
 			}()
 		}
 		outcomes = append(outcomes, o)

@@ -74,7 +74,7 @@ type Options struct {
 	Roots      *x509.CertPool // authorities for tls:// resolvers; nil: the system's
 	TryTimeout time.Duration  // 0: DefaultTryTimeout
 	Timeout    time.Duration  // 0: DefaultTimeout
-	Logger     *slog.Logger   // for warnings about unusable nameservers; nil: no logging
+	Logger     *slog.Logger   // for warnings about unusable nameservers, and for bugs; nil: no logging
 	// Usable reports whether an address is public, or expected in this network. nil accepts all.
 	Usable func(netip.Addr) bool
 	// KeyDomains probably have keys in DNS. The control asks for those of the first few.
@@ -88,6 +88,7 @@ type Client struct {
 	controls   controls
 	tryTimeout time.Duration
 	timeout    time.Duration
+	logger     *slog.Logger // may be nil
 }
 
 // Answer is the result of a look-up. Without records, the name or its records of that type do not
@@ -151,7 +152,7 @@ func New(o Options) (*Client, error) {
 		return nil, fmt.Errorf("%d resolvers are configured, but at most %d are allowed",
 			len(o.Resolvers), maxResolvers)
 	}
-	c := &Client{tryTimeout: o.TryTimeout, timeout: o.Timeout, usable: o.Usable}
+	c := &Client{tryTimeout: o.TryTimeout, timeout: o.Timeout, usable: o.Usable, logger: o.Logger}
 	c.controls.domains = o.KeyDomains[:min(len(o.KeyDomains), maxKnownKeys)]
 	if c.usable == nil {
 		c.usable = func(netip.Addr) bool { return true }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"mirnode/internal/base/contain"
 )
 
 // request is one question for the resolvers.
@@ -17,9 +19,25 @@ type request struct {
 	controlled bool
 }
 
-// lookup follows a name's CNAME chain to the records of the type.
+func (r request) String() string {
+	return dns.TypeToString[r.qtype] + " " + strings.TrimSuffix(r.name, ".")
+}
+
+// errBug stands for a panic, whose value is only for the log.
+var errBug = errors.New("a bug in this program keeps it from reading the reply")
+
+// lookup returns the records of the type. A reply that sets off a bug counts as no answer.
 func (c *Client) lookup(ctx context.Context, asked request) (Answer, error) {
-	question := dns.TypeToString[asked.qtype] + " " + strings.TrimSuffix(asked.name, ".")
+	answer, err := contain.Value(c.logger, func() (Answer, error) { return c.followChain(ctx, asked) })
+	if contain.IsBug(err) {
+		return Answer{}, &Error{Question: asked.String(), Reason: errBug.Error(), Err: errBug}
+	}
+	return answer, err
+}
+
+// followChain follows a name's CNAME chain to the records of the type.
+func (c *Client) followChain(ctx context.Context, asked request) (Answer, error) {
+	question := asked.String()
 	w := newResolution(asked.name)
 	for {
 		asked.name = w.at
@@ -67,7 +85,13 @@ func (c *Client) query(ctx context.Context, asked request) (*dns.Msg, resolver, 
 		r := resolvers[started]
 		started++
 		slow = time.After(c.tryTimeout)
-		go func() { results <- c.consult(ctx, r, asked) }()
+		go func() {
+			result, bug := contain.Value(c.logger, func() (attempt, error) { return c.consult(ctx, r, asked), nil })
+			if bug != nil {
+				result = attempt{from: r, err: errBug}
+			}
+			results <- result
+		}()
 	}
 	fault := &Error{Unsound: true}
 	var reasons []string
