@@ -12,6 +12,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"go.etcd.io/bbolt"
+
+	"mirnode/internal/base/contain"
 	"mirnode/store/kv"
 )
 
@@ -29,6 +32,7 @@ func testEngine(t *testing.T, open opener) {
 		"view kept":     testKeptView,
 		"reopened":      testReopened,
 		"panics":        testPanics,
+		"bugs":          testBugs,
 		"closed":        testClosed,
 		"as sorted map": testModel,
 	} {
@@ -282,6 +286,34 @@ func testPanics(t *testing.T, open opener) {
 		})
 	}()
 	mustHave(t, db, "a", "1")
+}
+
+// A panic of our own code in a write is a bug, which undoes the write and leaves the DB usable.
+func testBugs(t *testing.T, open opener) {
+	db := open(t, "bugs")
+	defer mustClose(t, db)
+	mustPut(t, db, "a", "1")
+	update := func(write func(kv.Tx) error) error {
+		return db.Update(func(tx kv.Tx) error { return kv.NameBug(tx, write) })
+	}
+	err := update(func(tx kv.Tx) error {
+		b := tx.Bucket([]byte("test"))
+		if err := b.Put([]byte("a"), []byte("2")); err != nil {
+			return err
+		}
+		return b.SetSequence(binary.BigEndian.Uint64(b.Get([]byte("a")))) // the value is too short
+	})
+	if _, damaged := errors.AsType[*kv.CorruptError](err); damaged || !contain.IsBug(err) {
+		t.Errorf("our own panic is returned as %v, want a bug", err)
+	}
+	mustHave(t, db, "a", "1")
+
+	if _, isFile := db.(*kv.Bolt); isFile {
+		err = update(func(kv.Tx) error { return new(bbolt.Bucket).Put(nil, nil) })
+		if _, damaged := errors.AsType[*kv.CorruptError](err); !damaged {
+			t.Errorf("a panic within bbolt is returned as %v, want damage", err)
+		}
+	}
 }
 
 func testClosed(t *testing.T, open opener) {

@@ -2,7 +2,11 @@ package kv
 
 import (
 	"fmt"
+	"runtime"
 	"runtime/debug"
+	"strings"
+
+	"mirnode/internal/base/contain"
 )
 
 // Guard runs fn, which reads or writes the file, and returns panics and faults on mapped pages as a
@@ -21,6 +25,40 @@ func Guard(file string, fn func() error) (err error) {
 		}
 	}()
 	return fn()
+}
+
+// NameBug calls write within a transaction, and returns a panic of our own code as a *contain.Bug. The
+// engine then rolls the transaction back, as after any error. A panic within bbolt and a fault on a
+// mapped page pass through, and remain damage.
+func NameBug(tx Tx, write func(Tx) error) (err error) {
+	defer func() {
+		switch reason := recover().(type) {
+		case nil:
+		case filePanic, callerPanic, Outage, interface{ Addr() uintptr }:
+			panic(reason)
+		default:
+			if panickedInBolt() {
+				panic(reason)
+			}
+			err = contain.Recovered(reason)
+		}
+	}()
+	return write(tx)
+}
+
+// panickedInBolt reports whether the panic that [NameBug] is recovering has come through bbolt.
+func panickedInBolt() bool {
+	var callers [64]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers[:])])
+	for {
+		frame, more := frames.Next()
+		if strings.HasPrefix(frame.Function, "go.etcd.io/bbolt") {
+			return true
+		}
+		if !more || strings.HasSuffix(frame.Function, "/kv.NameBug") {
+			return false
+		}
+	}
 }
 
 // Damage makes an error of the value that was recovered from a panic while the file was read. If

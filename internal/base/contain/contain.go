@@ -42,11 +42,17 @@ func IsBug(err error) bool {
 func Call(logger *slog.Logger, do func() error) (err error) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			err = &Bug{reason: fmt.Sprint(reason), stack: string(debug.Stack()), place: panicPlace()}
+			err = Recovered(reason)
 		}
 		Log(logger, err)
 	}()
 	return do()
+}
+
+// Recovered returns the bug for the result of recover. The deferred function that has called recover
+// must call it directly.
+func Recovered(reason any) *Bug {
+	return &Bug{reason: fmt.Sprint(reason), stack: string(debug.Stack()), place: panicPlace()}
 }
 
 // Value is like [Call] for a function with a result, which is the zero value after a panic.
@@ -83,9 +89,9 @@ func Log(logger *slog.Logger, err error) {
 // place tells bugs apart by the innermost calls that led to the panic.
 type place [3]uintptr
 
-// panicPlace returns the place of the panic that its caller, a deferred function, has recovered.
+// panicPlace returns the place of the panic that is being recovered.
 func panicPlace() (p place) {
-	const ownFrames = 3 // runtime.Callers, this function and its caller
+	const ownFrames = 4 // runtime.Callers, this function, Recovered and the deferred function
 	var callers [32]uintptr
 	frames := runtime.CallersFrames(callers[:runtime.Callers(ownFrames, callers[:])])
 	for n, more := 0, true; more && n < len(p); {

@@ -118,12 +118,13 @@ func (l *File) PassOver(err error) error {
 	return err
 }
 
-// Healthy is nil, or wraps ErrReadOnly and the first *kv.CorruptError that was not a single record's.
+// Healthy is nil, or wraps ErrReadOnly and the first *kv.CorruptError that was not a single record's,
+// or the *contain.Bug that has ended a write.
 func (l *File) Healthy() error {
 	if first := l.Damage.first.Load(); first != nil {
 		return fmt.Errorf("%w: %w", dbfile.ErrReadOnly, first)
 	}
-	return nil
+	return l.stopped()
 }
 
 // noteFinding counts new damage. The caller holds mu.

@@ -11,8 +11,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/format/damage"
 	"mirnode/store/internal/backlog"
 	"mirnode/store/internal/dbfile"
@@ -43,6 +45,8 @@ type File struct {
 	Identity [16]byte // random, and kept secret: it keys the index, cursors and marks of erasures
 	Damage   Damage
 	shared   bool // it is in a database
+
+	bug atomic.Pointer[contain.Bug] // see stopped
 }
 
 // Open opens log.db. It creates a missing one, unless index.db shows that there was one.
@@ -180,7 +184,28 @@ func (l *File) Read(fn func(tx kv.Tx) error) error {
 
 // Write writes the file in a transaction, and remembers damage.
 func (l *File) Write(fn func(tx kv.Tx) error) error {
-	return l.Noted(l.File.Write(fn))
+	if err := l.stopped(); err != nil {
+		return err
+	}
+	err := l.File.Write(func(tx kv.Tx) error { return kv.NameBug(tx, fn) })
+	bug, isBug := errors.AsType[*contain.Bug](err)
+	if !isBug {
+		return l.Noted(err)
+	}
+	if l.bug.CompareAndSwap(nil, bug) {
+		contain.Log(l.Damage.logger, bug)
+		l.Damage.logger.Error("read-only: a bug in the program has ended a write; the data is not damaged")
+	}
+	return l.stopped()
+}
+
+// stopped returns nil, or wraps ErrReadOnly and the *contain.Bug that has ended a write. The write was rolled
+// back, but the memory may no longer match the file, so there are no more writes.
+func (l *File) stopped() error {
+	if bug := l.bug.Load(); bug != nil {
+		return fmt.Errorf("%w: %w", dbfile.ErrReadOnly, bug)
+	}
+	return nil
 }
 
 // Extent is where log.db ends, and its counts.
