@@ -96,6 +96,7 @@ func (f *fixture) addIssuing(t testing.TB, s *setup) *issuers.Directory {
 		must(t, err)
 		requests, err := erasure.Open(t.Context(), erasure.Options{ // nothing applies them, so they wait
 			Store: f.store, Delay: time.Hour, Owner: strings.ToLower, Logger: s.api.Logger, Now: s.api.Now,
+			ReadKeys: func(context.Context, string) {},
 			Declarations: &declaration.Service{
 				Store: f.store, Verifier: verifier.New(f.domains, verifier.Options{Now: s.api.Now}), Node: "node.example",
 				Network: protocol.Development, Now: s.api.Now,

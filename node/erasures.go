@@ -17,6 +17,7 @@ func (p *parts) openErasures(ctx context.Context) (_ view.Part, err error) {
 	p.erasures, err = erasure.Open(ctx, erasure.Options{
 		Store: p.store, Declarations: p.declarations, Keys: p.keyFacts, Delay: p.config.Erasure.Delay,
 		Owner: peers.RegistrableDomain, Logger: p.logger.With("package", "erasure"), Now: p.now,
+		ReadKeys: func(ctx context.Context, domain string) { _, _ = p.discoverer.Refresh(ctx, domain) },
 	})
 	if err != nil {
 		return view.Part{}, err

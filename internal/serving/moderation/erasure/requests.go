@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -42,9 +41,12 @@ type Options struct {
 	// other time.
 	Delay time.Duration
 	// Owner returns the registrable domain of a name.
-	Owner  func(domain string) string
-	Logger *slog.Logger
-	Now    func() time.Time
+	Owner func(domain string) string
+	// ReadKeys reads a domain's keys again, so that the verifier finds the present ones. If it cannot, the
+	// verifier keeps those that it has.
+	ReadKeys func(ctx context.Context, domain string)
+	Logger   *slog.Logger
+	Now      func() time.Time
 }
 
 // Requests knows the erasure requests that the node holds, and says from memory which claims they
@@ -55,6 +57,8 @@ type Requests struct {
 
 	undated    *view.Pending[*request] // the requests that a further log has named
 	wakeDating view.Signal             // of undated
+
+	searches searches
 
 	catchingUp atomic.Bool // as the Worker found at the start of its latest round
 
@@ -268,6 +272,10 @@ func (q *Requests) ErasedSubject(domain, subject string, at time.Time) *store.Er
 // Stored has the Worker erase a claim that was just stored, if a request covers it. That happens when
 // the request arrives after [Requests.Erased] was asked, and before the claim reaches the disk.
 func (q *Requests) Stored(claim *protocol.Claim) {
+	if q == nil {
+		return
+	}
+	q.searches.add(claim)
 	if r := q.covering(claim); r != nil {
 		r.missed.Store(true)
 		q.wake.Send()
@@ -300,47 +308,6 @@ func (q *Requests) Repeats(notice *protocol.Erasure) bool {
 // RepeatsRequest reports whether a notice gives a domain's request as its reason.
 func RepeatsRequest(notice *protocol.Erasure) bool {
 	return strings.HasPrefix(notice.Reason, reasonPrefix)
-}
-
-// check is the rule for new requests. Package declaration or the mirror has verified the signature.
-func (q *Requests) check(ctx context.Context, c declaration.Candidate) error {
-	r, useful := newRequest(c.Record, c.Position.IngestedAt), false
-	for _, id := range r.Claims {
-		claim, _, err := q.held(ctx, id)
-		switch {
-		case err != nil:
-			return err
-		case claim == nil:
-		case r.unsigned().Names(claim) && q.mayErase(r, claim):
-			useful = useful || !slices.ContainsFunc(q.naming(claim), func(o *request) bool { return o.key == r.key })
-		case c.Submitted && !r.unsigned().HasSubject():
-			// A mirror keeps such a request, because the link between the keys may still arrive.
-			return mayNotErase(r, claim)
-		}
-	}
-	q.mu.RLock()
-	defer q.mu.RUnlock()
-	if !useful && (q.idle[""] >= maxIdle || q.idle[q.o.Owner(r.Domain)] >= maxIdlePerOwner) {
-		return &declaration.Wait{
-			For:    string(protocol.KindErasureRequest), // the store shelves such requests
-			Reason: "the request lists no claim that this node holds, and there is no room for more such requests",
-		}
-	}
-	return nil
-}
-
-func mayNotErase(r *request, claim *protocol.Claim) error {
-	if claim.Host() != r.Domain {
-		return &protocol.Error{
-			Code: protocol.InvalidSchema, Message: fmt.Sprintf("%s is not a claim of %s", claim.ID(), r.Domain),
-			Hint: "a domain can erase only its own claims",
-		}
-	}
-	return &protocol.Error{
-		Code:    protocol.InvalidSchema,
-		Message: claim.ID() + " was signed with another key, which the request's key does not continue",
-		Hint:    "sign with the claim's own key, or link the two keys first with `mir key link`",
-	}
 }
 
 // held returns a claim and its record. The claim is nil if it is unknown, erased or damaged. A

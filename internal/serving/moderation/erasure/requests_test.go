@@ -51,10 +51,18 @@ type node struct {
 	requests *erasure.Requests
 	made     int
 
+	// The key "old" as the node has cached it, and as the domain publishes it now.
+	cached, published keyState
+
 	alerts   []string
 	alertErr error
 	rows     []string // the subjects in the access log
 	links    []string // the linked subjects of shop
+}
+
+type keyState struct {
+	expires time.Time
+	gone    bool
 }
 
 func newNode(t *testing.T, delay time.Duration) *node {
@@ -88,6 +96,7 @@ func (n *node) restart() {
 	n.requests, err = erasure.Open(n.t.Context(), erasure.Options{
 		Store: n.store, Declarations: n.service, Keys: n.keys, Delay: n.delay, Owner: strings.ToLower,
 		Logger: slog.New(slog.DiscardHandler), Now: n.now,
+		ReadKeys: func(context.Context, string) { n.cached = n.published },
 	})
 	n.must(err)
 }
@@ -105,10 +114,17 @@ func (n *node) now() time.Time {
 
 func (n *node) pass(d time.Duration) { n.elapsed.Add(int64(d)) }
 
-func (*node) FindKey(_ context.Context, _, fingerprint string) (protocol.FoundKey, error) {
+func (n *node) FindKey(_ context.Context, _, fingerprint string) (protocol.FoundKey, error) {
 	for _, name := range []string{"old", "new"} {
 		if public := key(name).Public().(ed25519.PublicKey); protocol.Fingerprint(public) == fingerprint {
-			return protocol.FoundKey{Key: protocol.DomainKey{Public: public, Fingerprint: fingerprint}}, nil
+			found := protocol.FoundKey{Key: protocol.DomainKey{Public: public, Fingerprint: fingerprint}}
+			if name == "old" && n.cached.gone {
+				break
+			}
+			if name == "old" {
+				found.Key.Expires = n.cached.expires
+			}
+			return found, nil
 		}
 	}
 	return protocol.FoundKey{}, &protocol.Error{Code: protocol.KeyNotFound}
@@ -339,8 +355,8 @@ func TestTracesGoAfterAnInterruption(t *testing.T) {
 	}
 }
 
-func TestIdleRequestsDoNotDisplaceRealOnes(t *testing.T) {
-	n := newNode(t, 0)
+// fillWithIdleRequests uses up the shop's room for requests that erase nothing.
+func (n *node) fillWithIdleRequests() {
 	var idle []store.RecordToAppend
 	for i := range 2_000 {
 		request, err := protocol.ErasureRequestDraft{
@@ -350,9 +366,77 @@ func TestIdleRequestsDoNotDisplaceRealOnes(t *testing.T) {
 		idle = append(idle, store.RecordToAppend{Record: request})
 	}
 	for batch := range slices.Chunk(idle, 16) {
-		_, err := n.store.AppendRecords(t.Context(), batch)
+		_, err := n.store.AppendRecords(n.t.Context(), batch)
 		n.must(err)
 	}
+}
+
+// receives has the node check a request about a subject from a peer's log, and keep it if it passes. The
+// request lists only a claim that the node never got.
+func (n *node) receives(keyName, subject string) error {
+	request, err := protocol.ErasureRequestDraft{
+		Domain: shop, Network: network, Subject: subject, Issued: n.now(),
+		Claims: []string{n.signs(shop, keyName, subject, 0).ID()},
+	}.Sign(key(keyName))
+	n.must(err)
+	err = n.service.Check(n.t.Context(), declaration.Candidate{
+		Record: request, Node: "peer.example", Position: store.LogPosition{IngestedAt: n.now()},
+	})
+	if err == nil {
+		_, err = n.store.AppendRecords(n.t.Context(), []store.RecordToAppend{{Record: request}})
+	}
+	return err
+}
+
+func TestAPeersRequestNeedsNoRoomIfItsSubjectHasAClaim(t *testing.T) {
+	n := newNode(t, 0)
+	n.fillWithIdleRequests()
+	old := n.holds(shop, "old", anna)
+	mustWait := func(what string, err error) {
+		t.Helper()
+		if _, waits := errors.AsType[*declaration.Wait](err); !waits {
+			t.Errorf("%s: got %v, want it to wait for room", what, err)
+		}
+	}
+	mustWait("a request about a subject without claims", n.receives("old", ben))
+	mustWait("a request whose key may not erase the claim", n.receives("new", anna))
+	n.must(n.receives("old", anna))
+	mustWait("a second request about the same claim", n.receives("old", anna))
+	n.expect(true, old)
+
+	late := n.holds(shop, "old", ben)
+	n.requests.Stored(late)
+	n.must(n.receives("old", ben))
+	n.expect(true, late)
+}
+
+func TestASubmittedRequestNeedsAKeyThatIsStillPublished(t *testing.T) {
+	for name, c := range map[string]struct {
+		expiresIn     time.Duration
+		gone, refused bool
+	}{
+		"it expires in a minute":     {expiresIn: time.Minute},
+		"it expired a minute ago":    {expiresIn: -time.Minute, refused: true},
+		"it expired ten minutes ago": {expiresIn: -10 * time.Minute, refused: true},
+		"it was removed":             {expiresIn: time.Hour, gone: true, refused: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNode(t, 0)
+			claim := n.holds(shop, "old", anna)
+			n.published = keyState{expires: n.now().Add(c.expiresIn), gone: c.gone}
+			_, err := n.request(shop, "old", "", claim)
+			refusal, refused := errors.AsType[*protocol.Error](err)
+			if refused != c.refused || (refused && !strings.Contains(refusal.Hint, "successor")) {
+				t.Errorf("Submit = %#v, want a refusal that names the successor: %v", err, c.refused)
+			}
+			n.expect(!c.refused, claim)
+		})
+	}
+}
+
+func TestIdleRequestsDoNotDisplaceRealOnes(t *testing.T) {
+	n := newNode(t, 0)
+	n.fillWithIdleRequests()
 	if _, err := n.request(shop, "old", ben); err == nil {
 		t.Error("a further idle request was accepted")
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/serving/peers"
@@ -149,7 +150,10 @@ func (p *Reporter) ask(ctx context.Context, peer peers.Peer, r *request) client.
 		return client.ErasureProgress{State: p.askOlder(ctx, peer, r)}
 	}
 	var answer client.ErasureStatus
-	if err != nil || client.Decode(body, &answer) != nil || answer.ID != r.id() ||
+	if err == nil {
+		err = contain.Call(p.Requests.o.Logger, func() error { return client.Decode(body, &answer) })
+	}
+	if err != nil || answer.ID != r.id() ||
 		!slices.Contains(ownStates, answer.State) || min(answer.Erased, answer.Kept) < 0 {
 		return client.ErasureProgress{State: client.ErasureUnreachable}
 	}

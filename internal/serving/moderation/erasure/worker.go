@@ -72,6 +72,7 @@ func (w *Worker) Part() view.Part {
 // long the next round can wait. Calls must not overlap.
 func (w *Worker) Round(ctx context.Context) (pause time.Duration, err error) {
 	q := w.Requests
+	q.searches.expire(q.o.Now())
 	q.catchingUp.Store(w.CaughtUp != nil && !w.CaughtUp())
 	q.mu.RLock()
 	all := slices.Collect(maps.Values(q.byHash))
