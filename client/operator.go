@@ -102,6 +102,10 @@ type Machine struct {
 	// write has succeeded for 30 seconds, or records have kept failing for that long at a node that is still ready.
 	WriteError    string `json:"writeError,omitzero"`
 	WritesStalled bool   `json:"writesStalled,omitzero"`
+	// WriteBug says that the cause of WriteError is a bug in the program. The node is read-only until it restarts.
+	WriteBug bool `json:"writeBug,omitzero"`
+	// Bugs lists the other nodes' data that a bug in the program keeps the node from reading.
+	Bugs []Bug `json:"bugs,omitempty"`
 	// MissingData says which of the open databases are no longer at their paths. The node is read-only meanwhile.
 	MissingData string `json:"missingData,omitzero"`
 	// KeyFileError is why the next start could not read the node's key from data_dir. It is "" if node_key is set.
@@ -353,4 +357,11 @@ func (o *Operator) SuspendAccount(ctx context.Context, account, reason string) (
 type Scrub struct {
 	Time   time.Time `json:"time"`
 	Damage []string  `json:"damage,omitempty"` // in words for the operator; it may have been repaired since
+}
+
+// Bug says what a node cannot read because of a bug in its program. Either Log or Node is set.
+type Bug struct {
+	Log   string `json:"log,omitzero"`  // the origin of a log in which it cannot read a record
+	Node  string `json:"node,omitzero"` // the domain or address of a node whose descriptor it cannot read
+	Error string `json:"error"`
 }

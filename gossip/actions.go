@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/gossip/planner"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 )
 
@@ -79,7 +80,12 @@ func (f *Federation) poll(ctx context.Context, a planner.Poll) func(*driver) {
 		return func(d *driver) { d.planner.PollFailed(d.now(), a.Peer) }
 	}
 	began := f.o.Now()
-	logs, next, err := f.mirror.LogStatuses(ctx, p, a.Since)
+	var logs []planner.Hint
+	var next string
+	err := contain.Call(f.log, func() (err error) {
+		logs, next, err = f.mirror.LogStatuses(ctx, p, a.Since)
+		return err
+	})
 	if err != nil {
 		f.log.Debug("a poll failed", "peer", p.Domain, "error", err)
 		return func(d *driver) { d.planner.PollFailed(d.now(), a.Peer) }

@@ -13,11 +13,13 @@ func (f *Federation) keepClosures(ctx context.Context) {
 	for sleep(ctx, closure.ReviewEvery, nil) {
 		var contacts []closure.Contact
 		heard := f.coverage.Heard()
+		unreadable := f.registry.Bugs() // these nodes answer, and the fault is ours
 		for _, log := range f.coverage.Now().Details(f.o.Now()).Logs {
 			if named := log.Source == client.SourceNamed; named || log.Source == client.SourceRelayed {
+				fails := log.Error != "" || log.Reason == client.ReasonFork // a frozen log shows no error
 				contacts = append(contacts, closure.Contact{
 					Name: log.Domain, Named: named, Heard: heard[log.Domain],
-					Failing: log.Error != "" || log.Reason == client.ReasonFork, // a frozen log shows no error
+					Failing: fails && unreadable[log.Domain] == nil,
 				})
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/logs/coverage"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
@@ -278,7 +279,7 @@ func (f *Federation) keepReports(ctx context.Context) {
 		if f.registry.Away(p.Domain) {
 			continue
 		}
-		err := f.readReport(ctx, p)
+		err := contain.Call(f.log, func() error { return f.readReport(ctx, p) })
 		f.reported.Store(p.Domain, true)
 		if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusNotFound {
 			due[p.Domain] = time.Now().Add(olderPeerPause)

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirnode/gossip/planner"
+	"mirnode/internal/base/contain"
 )
 
 // members decides which of memberlist's messages are accepted. [*peers.Registry] implements it. It
@@ -53,7 +54,8 @@ func (d *delegate) NodeMeta(limit int) []byte {
 
 // NotifyMsg implements memberlist.Delegate: it copies and queues hints. They are not forwarded.
 func (d *delegate) NotifyMsg(message []byte) {
-	if hints, err := parseHints(message); err == nil {
+	hints, err := contain.Value(d.log, func() ([]planner.Hint, error) { return parseHints(message) })
+	if err == nil {
 		d.inbox.add("", hints)
 	}
 }
@@ -72,6 +74,10 @@ func (d *delegate) MergeRemoteState([]byte, bool) {}
 // NotifyAlive implements memberlist.AliveDelegate: only peers with a known descriptor become
 // members. An unknown descriptor makes the registry read the peer's descriptor again.
 func (d *delegate) NotifyAlive(n *memberlist.Node) error {
+	return contain.Call(d.log, func() error { return d.checkMember(n) })
+}
+
+func (d *delegate) checkMember(n *memberlist.Node) error {
 	if n.Name == d.self {
 		return nil
 	}
@@ -88,6 +94,10 @@ func (d *delegate) NotifyAlive(n *memberlist.Node) error {
 // NotifyMerge implements memberlist.MergeDelegate. It refuses a node that knows none of this node's
 // peers: it is of another federation.
 func (d *delegate) NotifyMerge(list []*memberlist.Node) error {
+	return contain.Call(d.log, func() error { return d.checkMembers(list) })
+}
+
+func (d *delegate) checkMembers(list []*memberlist.Node) error {
 	if len(list) > maxMembers {
 		return errTooManyMembers
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -62,7 +63,9 @@ func (f *Federation) askOwnNode(ctx context.Context, origin protocol.Origin) (pe
 	if err != nil {
 		return node, translog.Checkpoint{}, err
 	}
-	checkpoint, err := translog.ParseCheckpoint(signed, node.Verifier)
+	checkpoint, err := contain.Value(f.log, func() (translog.Checkpoint, error) {
+		return translog.ParseCheckpoint(signed, node.Verifier)
+	})
 	if err != nil {
 		return node, checkpoint, errors.New("its answer is not a signed checkpoint of this log")
 	}

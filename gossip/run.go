@@ -12,6 +12,7 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
+	"mirnode/internal/base/contain"
 	"mirnode/store"
 )
 
@@ -190,7 +191,7 @@ func (f *Federation) keepForks(ctx context.Context) {
 		}
 		p := admitted[turn%len(admitted)]
 		bounded, cancel := context.WithTimeout(ctx, forkTimeout)
-		_, err := f.mirror.LearnForks(bounded, p)
+		_, err := contain.Value(f.log, func() (int, error) { return f.mirror.LearnForks(bounded, p) })
 		cancel()
 		if err != nil {
 			f.log.Debug("fork proofs cannot be read", "peer", p.Domain, "error", err)

@@ -51,6 +51,7 @@ func (p *parts) openHistories(context.Context) (view.Part, error) {
 			Node: p.config.Domain, Network: p.config.LogOrigin().Network, Key: p.key, Log: p.audit,
 			Counter: p.privateEvents().Counter(p.subjectCounter()), Secret: p.keptFromPeers,
 			Verifier: p.verifier, KeyStatus: p.keyFacts.Status, Peers: p.historyPeers(calls), Now: p.now,
+			Logger: p.logger,
 		},
 	}
 	p.histories.exchange = exchange

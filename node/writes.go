@@ -15,6 +15,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/serving/view"
@@ -126,6 +127,8 @@ func (p *parts) describeWrites(m *client.Machine) {
 	switch missing := p.paths.missing.Load(); {
 	case missing != nil:
 		m.MissingData = *missing
+	case contain.IsBug(err):
+		m.WriteError, m.WriteBug = causeOf(err), true
 	case p.sharing.onDatabase() && p.sharing.lease.Lapsed() != nil && p.sharing.lease.Fault() != nil:
 		m.WriteError = causeOf(p.sharing.lease.Fault())
 	case isStalled:

@@ -130,7 +130,10 @@ func (m *Mirror) mergeLog(ctx context.Context, held store.LogStatus, progress *m
 		return err
 	}
 	for _, p := range m.branchSources(origin) {
-		if err := m.readBranch(ctx, m.remote(p, origin, key), held, progress, lacking); err != nil {
+		err := m.contained(held.Origin, func() error {
+			return m.readBranch(ctx, m.remote(p, origin, key), held, progress, lacking)
+		})
+		if err != nil {
 			failed = errors.Join(failed, fmt.Errorf("reading the branch of %s at %s: %w", origin, p.Domain, err))
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"sync"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -76,6 +77,8 @@ func (m *Mirror) noteHeldUp(from peers.Peer, origin protocol.Origin, err error, 
 	switch {
 	case err == nil && !behind:
 		m.registry.HeldUp(origin.Domain, nil)
+	case contain.IsBug(err):
+		m.registry.HeldUp(origin.Domain, fmt.Errorf("its log cannot be read any further, because %w", err))
 	case errors.Is(err, ErrBudget):
 		m.registry.HeldUp(origin.Domain, fmt.Errorf("its log is growing faster than this node accepts from one "+
 			"origin, so the rest will be fetched later: %w", err))

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -97,7 +98,8 @@ func (m *Mirror) CollectCosignatures(ctx context.Context) (int, error) {
 		wait.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			if err := m.askCosignature(ctx, a, logStatus.Checkpoint); err != nil {
+			err := contain.Call(m.log, func() error { return m.askCosignature(ctx, a, logStatus.Checkpoint) })
+			if err != nil {
 				m.log.Debug("a peer did not cosign the local log's checkpoint", "peer", a.peer.Domain, "size",
 					logStatus.Checkpoint.Size, "error", err)
 			}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -33,7 +34,8 @@ func (m *Mirror) checkDeclaration(
 	result := store.Outcome{Index: o.Index, State: store.Refused, Record: d}
 	for _, position := range positions {
 		node := domainOf(position.Origin)
-		err := m.applyRule(ctx, declaration.Candidate{Record: d, Node: node, Position: position, Unstored: unstored})
+		candidate := declaration.Candidate{Record: d, Node: node, Position: position, Unstored: unstored}
+		err := contain.Call(nil, func() error { return m.applyRule(ctx, candidate) })
 		wait, waits := errors.AsType[*declaration.Wait](err)
 		refusal, refused := errors.AsType[*protocol.Error](err)
 		switch {
@@ -41,6 +43,8 @@ func (m *Mirror) checkDeclaration(
 			return node, nil
 		case ctx.Err() != nil:
 			return "", ctx.Err()
+		case contain.IsBug(err):
+			return "", err
 		case waits:
 			result.State, result.Reason = store.Quarantined, wait.Reason
 			if len(wait.For) <= store.MaxWants {

@@ -43,9 +43,9 @@ func (p *activePull) run(ctx context.Context) error {
 	var wait sync.WaitGroup
 	wait.Go(func() {
 		defer close(grown)
-		appending = p.entries(ctx, grown)
+		appending = p.m.contained(p.name, func() error { return p.entries(ctx, grown) })
 	})
-	failed := p.process(ctx, grown)
+	failed := p.m.noteBug(bugKey{origin: p.name}, p.process(ctx, grown))
 	if failed != nil {
 		cancel() // append no entries whose bodies cannot be fetched
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"mirnode/internal/base/contain"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -59,11 +60,11 @@ func isInvalidData(err error) bool {
 	return ok
 }
 
-// isLocal reports whether the cause of an error is this node itself: its store or its context. It
-// says nothing about a peer.
+// isLocal reports whether the cause of an error is this node itself: its store, its context or a bug.
+// It says nothing about a peer.
 func isLocal(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, store.ErrReadOnly) || errors.Is(err, store.ErrClosed) ||
-		isStore(err)
+		isStore(err) || contain.IsBug(err)
 }
 
 // storeError marks errors of the local store, so that no peer is blamed for them.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/format/loglist"
 	"mirnode/internal/serving/peers"
 )
@@ -36,7 +37,7 @@ func (m *Mirror) learnHistory(ctx context.Context, p peers.Peer) {
 	if !isDue() {
 		return
 	}
-	if err := m.readHistory(ctx, p); err != nil {
+	if err := contain.Call(m.log, func() error { return m.readHistory(ctx, p) }); err != nil {
 		m.history.failed.note(p.Domain, m.now().Add(historyPause))
 		m.log.Debug("cannot find out which logs a named node holds", "peer", p.Domain, "error", err)
 		return

@@ -38,6 +38,11 @@
 // that contradict each other are a fork: the proof is kept, and the log is frozen.
 // [Mirror.MergeForks] then fetches the records in its other branches.
 //
+// # Bugs
+//
+// A panic while a peer's data is parsed or verified holds up only that log, and nobody is blamed for it.
+// [Mirror.Bugs] lists such logs, and bugs.go has the details.
+//
 // # Other entry points
 //
 // [Mirror.LogStatuses] polls a peer. [Mirror.Confirm] recovers the local log from peers before the
@@ -247,6 +252,7 @@ type Mirror struct {
 	unrelayed sync.Map // the domains for which LacksUnrelayed is true
 	// retrying holds a token from reading a list of missing bodies until their outcomes are stored.
 	retrying chan struct{}
+	bugs      metBugs
 	// owners has the issuer of each missing issuer record, and unexplained the logs whose peers could not
 	// name one. See homeowners.go.
 	owners      recent.Cache[positionName, vindex.Key]

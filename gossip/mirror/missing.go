@@ -69,7 +69,14 @@ func byOrigin(missing []store.MissingRecord) map[string][]store.MissingRecord {
 
 // retryMissing asks for the missing bodies of one log. Some may have arrived by another log
 // meanwhile.
-func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.MissingRecord) (resolved int, err error) {
+func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.MissingRecord) (int, error) {
+	return aroundBugs(m, list, missingKey, func(list []store.MissingRecord) (int, error) {
+		return m.tryMissing(ctx, log, list)
+	})
+}
+
+// tryMissing fetches missing bodies of one log together, and returns how many were resolved.
+func (m *Mirror) tryMissing(ctx context.Context, log string, list []store.MissingRecord) (resolved int, err error) {
 	outcomes, err := m.fetchMissing(ctx, log, list)
 	for i := range outcomes {
 		if outcomes[i].State != store.Missing {

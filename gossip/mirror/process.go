@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -15,6 +16,7 @@ import (
 // batch is a range of appended entries whose records are verified together.
 type batch struct {
 	start    uint64
+	end      uint64 // as it was planned, even if the batch has been shortened since
 	entries  []protocol.Entry
 	outcomes []store.Outcome
 	err      error // ends the pull, once the entries that the batch still has are processed
@@ -46,10 +48,9 @@ func (p *activePull) process(ctx context.Context, grown <-chan uint64) error {
 	var failed error
 	for next := range ahead {
 		done := <-next
-		if failed = p.processParts(ctx, &done, &effects); failed == nil {
-			p.charge(&done)
-			effects.note(done.outcomes, p.m)
-			failed = done.err
+		failed = p.finishBatch(ctx, &done, &effects)
+		if contain.IsBug(failed) {
+			failed = p.approachBug(ctx, done.start+uint64(len(done.entries)), done.end, failed, &effects)
 		}
 		if failed != nil {
 			break
@@ -62,6 +63,15 @@ func (p *activePull) process(ctx context.Context, grown <-chan uint64) error {
 		p.keepSpare(unused.want, unused.bodies)
 	}
 	return failed
+}
+
+// finishBatch processes a batch, and returns the error that ends the pull. Afterwards the batch has only
+// the entries that were processed.
+func (p *activePull) finishBatch(ctx context.Context, b *batch, effects *effects) error {
+	err := p.processParts(ctx, b, effects)
+	p.charge(b)
+	effects.note(b.outcomes, p.m)
+	return cmp.Or(err, b.err)
 }
 
 // startBatches starts batches, as far as ahead has room.
@@ -127,10 +137,13 @@ func (p *activePull) newBatch(ctx context.Context, start, end uint64) batch {
 		err = errors.New("there are fewer than the mirror's size says")
 	}
 	if err != nil {
-		return batch{err: storeFailure("reading entries", err)}
+		return batch{start: start, end: end, err: storeFailure("reading entries", err)}
 	}
-	b := batch{start: start, entries: entries, outcomes: make([]store.Outcome, len(entries))}
-	b.err = p.fetchAndVerify(ctx, &b)
+	b := batch{start: start, end: end, entries: entries, outcomes: make([]store.Outcome, len(entries))}
+	b.err = contain.Call(nil, func() error { return p.fetchAndVerify(ctx, &b) })
+	if contain.IsBug(b.err) {
+		b.shorten(0)
+	}
 	return b
 }
 
@@ -268,10 +281,15 @@ func (p *activePull) charge(b *batch) {
 	}
 }
 
-// processParts stores the outcomes of a batch, with one commit for each of its parts.
+// processParts stores the outcomes of a batch, with one commit for each of its parts. After an error, the
+// batch has only the entries that were stored.
 func (p *activePull) processParts(ctx context.Context, b *batch, effects *effects) error {
 	for _, part := range b.split() {
-		if err := p.processBatch(ctx, &part, effects); err != nil {
+		var paid charges
+		err := contain.Call(nil, func() error { return p.processBatch(ctx, &part, &paid, effects) })
+		paid.settle(err)
+		if err != nil {
+			b.shorten(int(part.start - b.start))
 			return err
 		}
 	}
@@ -280,12 +298,10 @@ func (p *activePull) processParts(ctx context.Context, b *batch, effects *effect
 
 // processBatch stores the outcomes of a batch. Records that depend on earlier ones are verified
 // now, under the home's lock.
-func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effects) (err error) {
-	var paid charges
-	defer func() { paid.settle(err) }()
+func (p *activePull) processBatch(ctx context.Context, b *batch, paid *charges, effects *effects) (err error) {
 	for i := range b.outcomes {
 		if !b.entries[i].Kind.Declared() { // a declaration is charged once it has passed its rule
-			p.m.admitOrPostpone(&paid, &b.outcomes[i], p.positionIn(b, i))
+			p.m.admitOrPostpone(paid, &b.outcomes[i], p.positionIn(b, i))
 		}
 	}
 	m, pending := p.m, p.pendingRecords(b)
@@ -302,7 +318,7 @@ func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effect
 		}
 		unblocked = records.unblocked
 	}
-	if err := p.checkDeclarations(ctx, b, &paid); err != nil {
+	if err := p.checkDeclarations(ctx, b, paid); err != nil {
 		return err
 	}
 	if err := m.applyErasures(ctx, b.outcomes); err != nil {

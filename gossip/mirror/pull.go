@@ -8,6 +8,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/gossip/planner"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -56,14 +57,19 @@ func (m *Mirror) pullTo(
 		return planner.PullResult{Size: m.processed(name), Outcome: planner.Local}, err
 	}
 	defer release()
+	before := m.processed(name)
 	size, err := m.pullLocked(ctx, from, origin, to)
 	if err == nil {
-		err = m.compareAhead(ctx, origin)
+		err = m.contained(name, func() error { return m.compareAhead(ctx, origin) })
 	}
 	m.noteInvalid(err)
 	result := planner.PullResult{Size: m.processed(name), Outcome: outcome(err)}
 	result.Behind = result.Outcome == planner.Pulled && size < to.size
 	m.noteHeldUp(from, origin, err, result.Behind || result.Size < size)
+	isComplete := err == nil && result.Size >= m.SignedSize(name)
+	if isComplete || (result.Size > before && !contain.IsBug(err)) {
+		m.forgetBug(bugKey{origin: name})
+	}
 	return result, err
 }
 
@@ -77,48 +83,62 @@ func (m *Mirror) processed(origin string) uint64 {
 func (m *Mirror) pullLocked(
 	ctx context.Context, from peers.Peer, origin protocol.Origin, to goal,
 ) (uint64, error) {
+	var pull *activePull
+	err := m.contained(origin.String(), func() (err error) {
+		pull, err = m.beginPull(ctx, from, origin, to)
+		return err
+	})
+	if pull == nil {
+		return 0, err
+	}
+	return pull.checkpoint.Size, pull.run(ctx)
+}
+
+// beginPull finds the checkpoint to pull to, and compares it with the mirror. It returns nil and no error
+// if the peer has none.
+func (m *Mirror) beginPull(ctx context.Context, from peers.Peer, origin protocol.Origin, to goal) (*activePull, error) {
 	key, ok := m.originKey(origin)
 	if !ok {
-		return 0, ErrNotAdmitted
+		return nil, ErrNotAdmitted
 	}
 	held, opened := m.store.LogStatus(origin.String())
 	if held.Frozen {
-		return 0, store.ErrFrozen
+		return nil, store.ErrFrozen
 	}
 	remote := m.remote(from, origin, key)
 	if retired, ok := m.registry.Retired(origin.String()); ok {
 		end, err := retiredEnd(ctx, remote, held, retired.Checkpoint)
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
 		to.checkpoint = &end
 	}
 	if to.checkpoint == nil {
 		newest, err := m.newestCheckpoint(ctx, remote, held, to.patience)
 		if errors.Is(err, ErrBehind) {
-			return 0, nil
+			return nil, nil //nolint:nilnil // as documented
 		}
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
 		to.checkpoint = &newest
 	}
 	if !opened { // only after a signed checkpoint: a log that nobody shows costs nothing
 		if err := m.store.OpenMirror(ctx, origin); err != nil {
-			return 0, storeFailure("opening a mirror", err)
+			return nil, storeFailure("opening a mirror", err)
 		}
 		if held, _ = m.store.LogStatus(origin.String()); held.Frozen {
-			return 0, store.ErrFrozen
+			return nil, store.ErrFrozen
 		}
 	}
 	c := m.verifiedSignatures(*to.checkpoint, key)
 	m.signed.note(c.Origin, c.Size)
 	if c.Size <= held.Size {
 		if err := m.compare(ctx, remote, held, c); err != nil {
-			return c.Size, err
+			return nil, err
 		}
 	}
-	return c.Size, m.newPull(remote, c, held).run(ctx)
+	return m.newPull(remote, c, held), nil
 }
 
 // newestCheckpoint reads the peer's checkpoint. It notes when an origin shows fewer entries of its

@@ -97,7 +97,10 @@ func (m *Mirror) releaseKey(ctx context.Context, quorum *quorumFinder, domain, f
 		if err != nil {
 			return storeFailure("reading the quarantine", err)
 		}
-		if err := m.releaseObserved(ctx, quorum, waiting); err != nil || len(waiting) < observedPage {
+		_, err = aroundBugs(m, waiting, quarantinedKey, func(list []store.QuarantinedRecord) (int, error) {
+			return 0, m.releaseObserved(ctx, quorum, list)
+		})
+		if err != nil || len(waiting) < observedPage {
 			return err
 		}
 		after = waiting[len(waiting)-1].Hash
@@ -156,7 +159,7 @@ func (m *Mirror) retryQuarantined(
 			continue
 		}
 		released++
-		if s, ok := outcomes[i].Record.(protocol.Statement); ok && store.HomeLogOnly(list[i].Kind) &&
+		if s, ok := outcomes[i].Record.(protocol.Statement); ok && store.HomeLogOnly(s.Kind()) &&
 			outcomes[i].State == store.Held {
 			domain, fingerprint := s.Signer()
 			found[signedKey{domain, fingerprint}] = true
@@ -191,9 +194,23 @@ func (m *Mirror) retryKey(ctx context.Context, home string, key signedKey) (rele
 	return released, err
 }
 
-// verifyQuarantined verifies quarantined records again and stores the outcomes. owner is the
-// domain of the node that logged them.
+// verifyQuarantined verifies quarantined records again, and stores and returns the outcomes. owner is the
+// domain of the node that logged them. A record that sets off a bug has no outcome.
 func (m *Mirror) verifyQuarantined(
+	ctx context.Context, owner string, list []store.QuarantinedRecord,
+) (outcomes []store.Outcome, err error) {
+	_, err = aroundBugs(m, list, quarantinedKey, func(list []store.QuarantinedRecord) (int, error) {
+		more, err := m.tryQuarantined(ctx, owner, list)
+		if err == nil {
+			outcomes = append(outcomes, more...)
+		}
+		return 0, err
+	})
+	return outcomes, err
+}
+
+// tryQuarantined verifies quarantined records together, and stores and returns an outcome for each.
+func (m *Mirror) tryQuarantined(
 	ctx context.Context, owner string, list []store.QuarantinedRecord,
 ) (outcomes []store.Outcome, err error) {
 	records, logged := make([]protocol.Record, len(list)), make([]time.Time, len(list))

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -68,7 +69,7 @@ func (m *Mirror) ownCopies(ctx context.Context, own protocol.Origin, needed *con
 // ownCopy asks one peer. nil means no answer.
 func (m *Mirror) ownCopy(ctx context.Context, p peers.Peer, own protocol.Origin, needed *confirmation) *ownCopy {
 	remote := m.remote(p, own, m.ownKey)
-	c, err := remote.checkpoint(ctx)
+	c, err := contain.Value(m.log, func() (translog.Checkpoint, error) { return remote.checkpoint(ctx) })
 	switch {
 	case err == nil:
 		return &ownCopy{remote: remote, checkpoint: c}
@@ -131,8 +132,8 @@ func (m *Mirror) recoverLog(ctx context.Context, name string, copies []*ownCopy)
 func (m *Mirror) recoverFrom(ctx context.Context, name string, c *ownCopy) error {
 	logStatus, _ := m.store.LogStatus(name)
 	if c.checkpoint.Size <= logStatus.Size {
-		if err := m.compare(ctx, c.remote, logStatus, c.checkpoint); err != nil ||
-			logStatus.Processed == logStatus.Size {
+		err := m.contained(name, func() error { return m.compare(ctx, c.remote, logStatus, c.checkpoint) })
+		if err != nil || logStatus.Processed == logStatus.Size {
 			return err
 		}
 	} else {

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -38,7 +39,8 @@ func (m *Mirror) RecoverEarlier(ctx context.Context) error {
 
 func (m *Mirror) recoverEarlierFrom(ctx context.Context, p peers.Peer, origin protocol.Origin) error {
 	key, _ := m.originKey(origin)
-	c, err := m.remote(p, origin, key).checkpoint(ctx)
+	remote := m.remote(p, origin, key)
+	c, err := contain.Value(m.log, func() (translog.Checkpoint, error) { return remote.checkpoint(ctx) })
 	// it has none, or one that a lost key signed
 	if errors.Is(err, ErrBehind) || isInvalidData(err) {
 		return nil

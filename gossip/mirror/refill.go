@@ -36,7 +36,11 @@ func (m *Mirror) Refill(ctx context.Context, log string, start uint64) (next uin
 			want, positions, logged = append(want, lacked[n]), append(positions, p), append(logged, m.loggedAt(p))
 		}
 	}
-	outcomes, err := m.refetch(ctx, origin, want, logged)
+	var outcomes []store.Outcome
+	err = m.contained(log, func() (err error) {
+		outcomes, err = m.refetch(ctx, origin, want, logged)
+		return err
+	})
 	if err != nil {
 		return start, false, err
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -48,7 +49,7 @@ func (m *Mirror) repairDamaged(ctx context.Context) error {
 	}
 	for origin, want := range logs {
 		if err == nil {
-			err = m.repair(ctx, origin, want)
+			err = m.contained(origin.String(), func() error { return m.repair(ctx, origin, want) })
 		}
 	}
 	m.repairs.next = now.Add(backoff(firstRepairWait, 2, m.repairs.tries, maxRepairWait))
@@ -70,7 +71,9 @@ func (m *Mirror) repairEntries(ctx context.Context) error {
 		home, _ := m.registry.Peer(log.Domain)
 		for _, p := range m.sources(home, log) {
 			call, cancel := context.WithTimeout(bounded, m.limits.CallTimeout/sourcePatience)
-			entries, err := m.remote(p, log, nil).entries(call, start, end)
+			entries, err := contain.Value(m.log, func() ([]protocol.Entry, error) {
+				return m.remote(p, log, nil).entries(call, start, end)
+			})
 			cancel()
 			m.noteInvalid(err)
 			if err == nil && offer(entries) {

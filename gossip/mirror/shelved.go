@@ -131,7 +131,14 @@ func (m *Mirror) advanceShelfPass(
 	if areRequests {
 		fetch = m.fetchRequests
 	}
-	outcomes, err := fetch(ctx, list[0].Origin, list)
+	var outcomes []store.Outcome // none for a record that sets off a bug
+	_, err := aroundBugs(m, list, missingKey, func(list []store.MissingRecord) (int, error) {
+		more, err := fetch(ctx, list[0].Origin, list)
+		if err == nil {
+			outcomes = append(outcomes, more...)
+		}
+		return 0, err
+	})
 	if err != nil {
 		return 0, err
 	}

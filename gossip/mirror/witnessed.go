@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/translog"
 )
@@ -14,7 +15,7 @@ import (
 // such a checkpoint is no error.
 func (m *Mirror) FetchWitnessed(ctx context.Context, policy *translog.Policy) {
 	for _, p := range m.registry.Admitted() {
-		if err := m.fetchWitnessed(ctx, p, policy); err != nil {
+		if err := contain.Call(m.log, func() error { return m.fetchWitnessed(ctx, p, policy) }); err != nil {
 			m.log.Debug("a peer gave no witnessed checkpoint", "peer", p.Domain, "error", err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/strictjson"
@@ -69,7 +70,7 @@ func (a *API) writeBatch(c *gin.Context) error {
 		}
 		if item.err == nil {
 			writers.Go(func() error {
-				item.err = a.writeItem(ctx, caller, item)
+				item.err = contain.Call(a.Wire.Logger, func() error { return a.writeItem(ctx, caller, item) })
 				return nil
 			})
 		}

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/discovery"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/services/audit"
 	"mirnode/internal/serving/services/feed"
 	"mirnode/internal/serving/services/history"
@@ -166,6 +167,7 @@ func (srv *Server) ProblemOf(ctx context.Context, requestID string, err error) *
 		}
 		return p
 	}
+	contain.Log(srv.Logger, err)
 	srv.Logger.ErrorContext(ctx, "request failed", "request", requestID, "error", err)
 	return ServerFault(requestID)
 }

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/format/loglist"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
@@ -39,7 +40,7 @@ func (k *Keeper) readLists(ctx context.Context, admitted []peers.Peer) {
 			continue // it can vouch for nobody, and has no past
 		}
 		group.Go(func() error {
-			list, err := k.readList(ctx, p)
+			list, err := contain.Value(k.o.Logger, func() (loglist.List, error) { return k.readList(ctx, p) })
 			if err != nil {
 				k.o.Logger.Debug("a peer's log list cannot be read", "peer", p.Domain, "error", err)
 				return nil

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/protocol"
+	"mirnode/verifier"
 )
 
 // logKey is a peer's log and the key of its checkpoints.
@@ -28,12 +30,22 @@ var errKnown = errors.New("this descriptor is known")
 // ErrStale, and *protocol.UnreachableError or the context's if its key cannot be looked up. from
 // names the source in the log.
 func (r *Registry) Observe(ctx context.Context, document []byte, from string) error {
-	d, err := protocol.ParseDescriptor(document)
+	d, err := r.parse(document)
 	if err != nil {
 		return err
 	}
 	_, err = r.observe(ctx, d, from, nil)
 	return err
+}
+
+// parse parses another node's descriptor. A panic is returned as a bug.
+func (r *Registry) parse(document []byte) (*protocol.Descriptor, error) {
+	return contain.Value(r.o.Logger, func() (*protocol.Descriptor, error) { return protocol.ParseDescriptor(document) })
+}
+
+// verify verifies a descriptor's signature. A panic is returned as a bug.
+func (r *Registry) verify(ctx context.Context, d *protocol.Descriptor) (verifier.Verdict, error) {
+	return contain.Value(r.o.Logger, func() (verifier.Verdict, error) { return r.o.Verifier.VerifyStatement(ctx, d) })
 }
 
 // observe implements Observe. address is the named address that has it, or nil. asked reports
@@ -49,7 +61,7 @@ func (r *Registry) observe(
 		return false, err
 	}
 	defer r.end(d.Domain)
-	verdict, err := r.o.Verifier.VerifyStatement(ctx, d)
+	verdict, err := r.verify(ctx, d)
 	if err != nil {
 		return true, err
 	}

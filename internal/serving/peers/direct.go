@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/protocol"
 )
 
@@ -32,7 +33,7 @@ func (r *Registry) NodeOf(ctx context.Context, domain string) (Peer, error) {
 	if !followed {
 		return Peer{}, ErrUnknown
 	}
-	d, err := r.locate(ctx, l.RelayedLog)
+	d, err := contain.Value(r.o.Logger, func() (*protocol.Descriptor, error) { return r.locate(ctx, l.RelayedLog) })
 	if err != nil {
 		return Peer{}, errors.New(clip(err.Error()))
 	}

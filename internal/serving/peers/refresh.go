@@ -15,6 +15,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/closure"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
@@ -53,6 +54,7 @@ type source struct {
 	asked     time.Time // when the last read ended
 	woken     time.Time // when Wake last made it due
 	lastError string
+	bug       error // of the last read, if that has set one off
 	running   bool
 }
 
@@ -205,12 +207,16 @@ func (r *Registry) next() time.Time {
 func (r *Registry) refresh(ctx context.Context, s *source) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	domain, err := r.read(ctx, s)
+	domain, err := contain.Value(r.o.Logger, func() (string, error) { return r.read(ctx, s) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.o.Now()
 	s.running = false
 	s.asked = now
+	s.bug = nil
+	if contain.IsBug(err) {
+		s.bug = err
+	}
 	if err == nil {
 		if s.url != "" {
 			r.foundAt(s, domain)
@@ -229,6 +235,19 @@ func (r *Registry) refresh(ctx context.Context, s *source) {
 		s.next = now.Add(closure.AskEvery)
 	}
 	r.o.Logger.Debug("no descriptor", "peer", s.name, "error", s.lastError, "failures", s.failures)
+}
+
+// Bugs returns the bugs that keep the registry from reading descriptors, by the domain or address of each node.
+func (r *Registry) Bugs() map[string]error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	bugs := make(map[string]error)
+	for _, s := range r.sources {
+		if s.bug != nil && !r.blocked(s.domain) {
+			bugs[cmp.Or(s.domain, s.name)] = s.bug
+		}
+	}
+	return bugs
 }
 
 // read tries the URLs where a source's descriptor may be, and returns its domain. The error is
@@ -323,7 +342,7 @@ func (r *Registry) fetch(ctx context.Context, address string) (*protocol.Descrip
 	case status != http.StatusOK:
 		return nil, fmt.Errorf("%s: it answered %d %s", address, status, http.StatusText(status))
 	}
-	d, err := protocol.ParseDescriptor(body)
+	d, err := r.parse(body)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", address, err)
 	}
@@ -337,7 +356,7 @@ func (r *Registry) Exchange(ctx context.Context, c *Client) {
 	r.o.Random.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
 	r.mu.Unlock()
 	for _, p := range list[:min(len(list), exchangeWith)] {
-		if err := r.exchange(ctx, c, p); err != nil {
+		if err := contain.Call(r.o.Logger, func() error { return r.exchange(ctx, c, p) }); err != nil {
 			r.o.Logger.Debug("no descriptors", "peer", p.Domain, "error", err)
 		}
 	}
@@ -358,7 +377,7 @@ func (r *Registry) exchange(ctx context.Context, c *Client, p Peer) error {
 	}
 	budget := maxVerifications
 	for _, document := range answer.Descriptors[:min(len(answer.Descriptors), MaxDescriptors)] {
-		d, err := protocol.ParseDescriptor([]byte(document))
+		d, err := r.parse([]byte(document))
 		if err != nil {
 			continue // other documents may be valid
 		}

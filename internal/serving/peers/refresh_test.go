@@ -13,6 +13,7 @@ import (
 
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
+	"mirnode/verifier"
 )
 
 const nodePath = "/.well-known/mir-node.json"
@@ -334,5 +335,43 @@ func TestExchange(t *testing.T) {
 	b.Exchange(t.Context(), client)
 	if s := status(t, b, "node2.test"); !strings.Contains(s.LastError, "cannot be read") {
 		t.Errorf("status %+v", s)
+	}
+}
+
+// buggyVerifier panics for the descriptors of one domain, until that is changed.
+type buggyVerifier struct {
+	peers.StatementVerifier
+	domain string
+}
+
+func (b *buggyVerifier) VerifyStatement(ctx context.Context, s protocol.Statement) (verifier.Verdict, error) {
+	if domain, _ := s.Signer(); domain == b.domain {
+		panic("a bug")
+	}
+	return b.StatementVerifier.VerifyStatement(ctx, s)
+}
+
+func TestABugCostsOneDescriptor(t *testing.T) {
+	w := newWorld()
+	w.publish("node2.test", "node3.test")
+	w.serve("node2.test", w.descriptor(t, "node2.test", 1))
+	w.serve("node3.test", w.descriptor(t, "node3.test", 1))
+	buggy := &buggyVerifier{domain: "node2.test"}
+	b := w.registry(t, func(o *peers.Options) {
+		buggy.StatementVerifier = o.Verifier
+		o.Domains, o.Verifier = []string{"node2.test", "node3.test"}, buggy
+	})
+	b.Refresh(t.Context())
+	b.Wait()
+	if got, bugs := admitted(b), b.Bugs(); !slices.Equal(got, []string{"node3.test"}) || bugs["node2.test"] == nil {
+		t.Errorf("%v are admitted, with the bugs %v; want only node3.test, and a bug for node2.test", got, bugs)
+	}
+
+	buggy.domain = ""
+	w.advance(time.Minute)
+	b.Refresh(t.Context())
+	b.Wait()
+	if got, bugs := admitted(b), b.Bugs(); len(got) != 2 || len(bugs) > 0 {
+		t.Errorf("without the bug, %v are admitted, with the bugs %v; want both and none", got, bugs)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -233,7 +234,7 @@ func (s *Service) verify(l *log, signed string) (*vindex.Head, bool) {
 	if !known {
 		return nil, false
 	}
-	head, err := vindex.ParseHead([]byte(signed), key)
+	head, err := contain.Value(s.o.Logger, func() (vindex.Head, error) { return vindex.ParseHead([]byte(signed), key) })
 	return &head, err == nil && head.Origin == l.name
 }
 

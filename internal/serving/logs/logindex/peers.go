@@ -18,6 +18,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
@@ -124,7 +125,11 @@ func (s *Service) fetchBodies(ctx context.Context, p peers.Peer, rows []*row) (l
 		var line []byte
 		var record client.Record
 		line, answer, _ = bytes.Cut(answer, []byte{'\n'})
-		if json.Unmarshal(line, &record) != nil || record.Body == "" || !r.takeBody([]byte(record.Body)) {
+		taken := false
+		if json.Unmarshal(line, &record) == nil && record.Body != "" {
+			taken, _ = contain.Value(s.o.Logger, func() (bool, error) { return r.takeBody([]byte(record.Body)), nil })
+		}
+		if !taken {
 			lacking = append(lacking, r)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/untrusted"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/serving/peers"
@@ -97,7 +98,12 @@ func (w *Watcher) follow(ctx context.Context, status peers.Status, size uint64, 
 	began := time.Now()
 	for pause > 0 && wait.For(ctx, pause) {
 		if p, found := w.o.Registry.Peer(status.Domain); found {
-			held, why, err := w.ask(ctx, p, size, time.Since(began) >= explainAfter)
+			var held uint64
+			var why string
+			err := contain.Call(w.o.Logger, func() (err error) {
+				held, why, err = w.ask(ctx, p, size, time.Since(began) >= explainAfter)
+				return err
+			})
 			w.confirm(p.Domain, held)
 			switch {
 			case held >= size:

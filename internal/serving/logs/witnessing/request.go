@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/contain"
 	"mirnode/translog"
 )
 
@@ -34,7 +35,12 @@ func (e *contradiction) Error() string { return e.what }
 // ask asks a witness to cosign the checkpoint, and records the result in s. It returns the
 // cosignature's line, or nil. An alarm stays until the witness cosigns again.
 func (c *Collector) ask(ctx context.Context, w translog.Witness, s *standing, checkpoint translog.Checkpoint) []byte {
-	line, cosignature, err := c.exchange(ctx, w, s, checkpoint)
+	var line []byte
+	var cosignature translog.Cosignature
+	err := contain.Call(c.o.Logger, func() (err error) {
+		line, cosignature, err = c.exchange(ctx, w, s, checkpoint)
+		return err
+	})
 	if err == nil {
 		if s.Error != "" {
 			c.o.Logger.Info("a witness cosigns the local log again", "witness", s.Name)

@@ -28,8 +28,8 @@ func (f *finder) coverage() {
 	}
 	before := len(f.found)
 	for _, log := range f.Coverage.Logs {
-		// Other rules report a peer that was never found, and a later log in this node's name.
-		isExplained := log.Origin == "" || f.laterEpoch(log.Origin) > 0
+		// Other rules report a peer that was never found, a later log in this node's name, and a bug.
+		isExplained := log.Origin == "" || f.laterEpoch(log.Origin) > 0 || f.hasBug(log.Origin)
 		if log.Counts && log.State == client.CoverageMissing && !isExplained && len(f.found) < before+maxLogs {
 			f.incomplete(&log)
 		}

@@ -13,6 +13,7 @@ const (
 	DiskFull            = "disk-full"
 	ReadOnly            = "read-only"
 	Damage              = "damage"
+	Bug                 = "bug"
 	Resolver            = "resolver"
 	OwnDomain           = "own-domain"
 	Clock               = "clock"
@@ -81,6 +82,7 @@ var kinds = []kind{
 	{name: DiskFull},
 	{name: ReadOnly, patience: briefly, causes: []string{DataMissing, Database, DiskFull}},
 	{name: Damage},
+	{name: Bug},
 	{name: Resolver, patience: briefly},
 	{name: OwnDomain, patience: briefly, causes: []string{Resolver}},
 	{name: Clock, patience: briefly},

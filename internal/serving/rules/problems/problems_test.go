@@ -88,6 +88,10 @@ func failingRecords(onDatabase bool) change {
 
 func keyFileGone(s *client.Status) { s.Machine.KeyFileError = "no such file" }
 
+func meets(bug client.Bug) change {
+	return func(s *client.Status) { s.Machine.Bugs = append(s.Machine.Bugs, bug) }
+}
+
 func dataMissing(s *client.Status) {
 	readOnly(s)
 	s.Machine.MissingData = "log.db is gone"
@@ -184,6 +188,13 @@ func TestProblems(t *testing.T) {
 		"the node's own domain is broken": {
 			changes{addressFails(true), func(s *client.Status) { s.Machine.DomainError = "SERVFAIL" }},
 			"own-domain", "own domain node.test: SERVFAIL",
+		},
+		"a bug holds up a log": {
+			changes{meets(client.Bug{Log: "peer.test/log"})}, "bug", "a record in the log peer.test/log",
+		},
+		"a bug hides a descriptor": {changes{meets(client.Bug{Node: "peer.test"})}, "bug", "Upgrade mir"},
+		"a bug has stopped the writes": {
+			changes{stalled, func(s *client.Status) { s.Machine.WriteBug = true }}, "bug", "The data is not damaged",
 		},
 		"the node keeps crashing": {changes{func(s *client.Status) { s.Machine.UncleanStarts = 6 }}, "crashes", "6 times"},
 		"a peer stays away while another is outvoted": {

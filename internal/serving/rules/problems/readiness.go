@@ -118,6 +118,8 @@ func (f *finder) diagnose(check client.Check) (name, remedy string) {
 
 func (f *finder) diagnoseStore(check client.Check) (name, remedy string) {
 	switch {
+	case f.Machine.WriteBug: // another rule reports it
+		return "", ""
 	case check.Detail == SaysReadOnly:
 		return ReadOnly, "Check the disk or the database. The node writes again as soon as it can, but needs a " +
 			"restart if you have to mount the disk again. " + seeOutput

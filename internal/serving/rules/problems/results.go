@@ -33,7 +33,7 @@ func (f *finder) results() {
 // report writes, so that it adds nothing to what those have found.
 func (f *finder) failingRecords() {
 	m := &f.Machine
-	if !m.WritesStalled || m.WriteError == "" {
+	if !m.WritesStalled || m.WriteError == "" || m.WriteBug {
 		return
 	}
 	name, subject := ReadOnly, "store"

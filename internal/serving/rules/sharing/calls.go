@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/trust/peercall"
 )
@@ -112,7 +113,8 @@ func (e *Exchange) call(ctx context.Context, to string, r request) (answer, erro
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	var a answer
-	if err := channel.Call(ctx, route, to, &r, &a, limit); err != nil {
+	err := contain.Call(e.Queries.Logger, func() error { return channel.Call(ctx, route, to, &r, &a, limit) })
+	if err != nil {
 		return answer{}, err
 	}
 	if !slices.Contains(states, a.State) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/trust/peercall"
 	"mirnode/protocol"
@@ -137,7 +138,11 @@ func validDomain(text string) string {
 func (g *gathering) addStatements(ctx context.Context, own *accounts.Subject, statements []peercall.Statement) {
 	checked := make([]*shopCounts, len(statements))
 	failures := make([]error, len(statements))
-	inParallel(len(checked), func(i int) { checked[i], failures[i] = g.checkCounts(ctx, g.question, statements[i]) })
+	inParallel(len(checked), func(i int) {
+		checked[i], failures[i] = contain.Value(g.Queries.Logger, func() (*shopCounts, error) {
+			return g.checkCounts(ctx, g.question, statements[i])
+		})
+	})
 	counted := map[string]bool{g.Queries.Node + " " + g.tag(g.question, own): true}
 	for i, c := range checked {
 		switch {

@@ -8,11 +8,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/reading/keyend"
 	"mirnode/internal/serving/services/audit"
@@ -57,6 +59,7 @@ type Queries struct {
 	// Secret reports whether a link's subject must not be named to peers; nil: all may be.
 	Secret func(ctx context.Context, link Link) (bool, error)
 	Now    func() time.Time
+	Logger *slog.Logger // for the bugs that peers' answers set off; may be nil
 }
 
 // CheckLink verifies a link that is to be for a node. The error is a refusal, or means that there is no
@@ -182,7 +185,11 @@ func (q *Queries) About(ctx context.Context, links []Link, cursor string, limit 
 	var asking sync.WaitGroup
 	for _, s := range sources {
 		if before, begun := shown[s.node]; !begun || before > 0 {
-			asking.Go(func() { s.read(ctx, links, before, limit) })
+			asking.Go(func() {
+				if bug := contain.Call(q.Logger, func() error { s.read(ctx, links, before, limit); return nil }); bug != nil {
+					s.unanswered = append(s.unanswered, client.Unanswered{Node: s.node, Why: "its answer cannot be read"})
+				}
+			})
 		}
 	}
 	asking.Wait()
