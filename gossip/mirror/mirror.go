@@ -249,10 +249,10 @@ type Mirror struct {
 	signed    signedSizes
 	heldBack  heldBackLogs
 	merges    merges
+	bugs      metBugs
 	unrelayed sync.Map // the domains for which LacksUnrelayed is true
 	// retrying holds a token from reading a list of missing bodies until their outcomes are stored.
 	retrying chan struct{}
-	bugs      metBugs
 	// owners has the issuer of each missing issuer record, and unexplained the logs whose peers could not
 	// name one. See homeowners.go.
 	owners      recent.Cache[positionName, vindex.Key]

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -71,27 +70,35 @@ func (m *Mirror) fetchUnrelayedBatch(
 	if err != nil || len(list) == 0 {
 		return false, err
 	}
+	node, err := locate(ctx)
+	if err != nil {
+		return false, err
+	}
+	arrived := make(map[wanted]found)
+	_, failure := aroundBugs(m, list, missingKey, func(list []store.MissingRecord) (int, error) {
+		return 0, m.askOwnNode(ctx, node, list, arrived)
+	})
+	m.noteInvalid(failure)
+	resolved, err := m.storeUnrelayed(ctx, domain, arrived)
+	return resolved > 0 && len(list) == unrelayedBatch, cmp.Or(failure, err)
+}
+
+// askOwnNode adds the bodies that a log's own node returns to arrived.
+func (m *Mirror) askOwnNode(
+	ctx context.Context, node peers.Peer, list []store.MissingRecord, arrived map[wanted]found,
+) error {
 	want := make([]wanted, len(list))
 	for i, one := range list {
 		want[i] = wanted{hash: one.Hash, kind: one.Kind}
 	}
 	all := make([]found, len(want))
-	failure := contain.Call(m.log, func() error {
-		node, err := locate(ctx)
-		if err != nil {
-			return err
-		}
-		return m.fetch(ctx, node, node.Origin, want, all)
-	})
-	m.noteInvalid(failure)
-	arrived := make(map[wanted]found)
+	err := m.fetch(ctx, node, node.Origin, want, all)
 	for i, body := range all {
 		if body.done() || body.erased != nil {
 			arrived[want[i]] = body
 		}
 	}
-	resolved, err := m.storeUnrelayed(ctx, domain, arrived)
-	return resolved > 0 && len(list) == unrelayedBatch, cmp.Or(failure, err)
+	return err
 }
 
 func (m *Mirror) listUnrelayed(ctx context.Context, domain string) ([]store.MissingRecord, error) {
@@ -123,17 +130,32 @@ func (m *Mirror) storeUnrelayed(ctx context.Context, domain string, arrived map[
 		}
 	}
 	for log, list := range byOrigin(missing) {
-		outcomes, err := m.fetchAgain(ctx, take, log, list)
+		more, err := aroundBugs(m, list, missingKey, func(list []store.MissingRecord) (int, error) {
+			return m.storeGathered(ctx, take, log, list)
+		})
+		resolved += more
 		if err != nil {
 			return resolved, err
 		}
-		if err := m.storeMissing(ctx, log, list, outcomes); err != nil {
-			return resolved, err
-		}
-		for _, outcome := range outcomes {
-			if outcome.State != store.Missing {
-				resolved++
-			}
+	}
+	return resolved, nil
+}
+
+// storeGathered verifies and stores what gather has of one log's missing bodies. It returns how many
+// are no longer missing.
+func (m *Mirror) storeGathered(
+	ctx context.Context, gather gatherer, log string, list []store.MissingRecord,
+) (resolved int, _ error) {
+	outcomes, err := m.fetchAgain(ctx, gather, log, list)
+	if err != nil {
+		return 0, err
+	}
+	if err := m.storeMissing(ctx, log, list, outcomes); err != nil {
+		return 0, err
+	}
+	for _, outcome := range outcomes {
+		if outcome.State != store.Missing {
+			resolved++
 		}
 	}
 	return resolved, nil
