@@ -146,6 +146,9 @@ func (f *Federation) judge(ctx context.Context) {
 		for _, origin := range copies.HeldBack(ctx) {
 			change(origin, func(l *coverage.Log) { l.HeldBack = true })
 		}
+		for _, bug := range copies.Bugs() {
+			change(bug.Origin, func(l *coverage.Log) { l.Stuck = true })
+		}
 	}
 	statusOfPeers := f.registry.Status()
 	inContact := make(map[string]bool, len(statusOfPeers))

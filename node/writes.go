@@ -127,7 +127,7 @@ func (p *parts) describeWrites(m *client.Machine) {
 	switch missing := p.paths.missing.Load(); {
 	case missing != nil:
 		m.MissingData = *missing
-	case contain.IsBug(err):
+	case errors.As(err, new(contain.Stopped)):
 		m.WriteError, m.WriteBug = causeOf(err), true
 	case p.sharing.onDatabase() && p.sharing.lease.Lapsed() != nil && p.sharing.lease.Fault() != nil:
 		m.WriteError = causeOf(p.sharing.lease.Fault())

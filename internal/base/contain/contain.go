@@ -14,6 +14,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // Bug is a panic that was contained. It is never a verdict about the data, or about its sender.
@@ -21,12 +22,20 @@ type Bug struct {
 	reason string
 	stack  string
 	place  place
+	logged atomic.Bool
 }
 
 // Error quotes the beginning of the panic's value.
 func (b *Bug) Error() string {
 	return fmt.Sprintf("this version of the program has a bug (%.200s)", b.reason)
 }
+
+// Stopped is the error of a part that refuses work since a bug. It is no [*Bug] itself, because the data
+// of later calls has nothing to do with that bug.
+type Stopped struct{ By *Bug }
+
+// Error returns the bug's text.
+func (s Stopped) Error() string { return s.By.Error() }
 
 // IsBug reports whether an error is or wraps a [*Bug].
 func IsBug(err error) bool {
@@ -78,7 +87,7 @@ func Log(logger *slog.Logger, err error) {
 		return
 	}
 	bug, ok := errors.AsType[*Bug](err)
-	if !ok {
+	if !ok || bug.logged.Swap(true) {
 		return
 	}
 	if _, known := logged.LoadOrStore(sighting{logger, bug.place}, true); !known {

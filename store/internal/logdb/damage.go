@@ -119,7 +119,7 @@ func (l *File) PassOver(err error) error {
 }
 
 // Healthy is nil, or wraps ErrReadOnly and the first *kv.CorruptError that was not a single record's,
-// or the *contain.Bug that has ended a write.
+// or contain.Stopped after a bug in a write.
 func (l *File) Healthy() error {
 	if first := l.Damage.first.Load(); first != nil {
 		return fmt.Errorf("%w: %w", dbfile.ErrReadOnly, first)

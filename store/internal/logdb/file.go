@@ -182,7 +182,8 @@ func (l *File) Read(fn func(tx kv.Tx) error) error {
 	return l.Noted(l.View(fn))
 }
 
-// Write writes the file in a transaction, and remembers damage.
+// Write writes the file in a transaction, and remembers damage. A panic of our own code is a
+// *contain.Bug.
 func (l *File) Write(fn func(tx kv.Tx) error) error {
 	if err := l.stopped(); err != nil {
 		return err
@@ -196,14 +197,14 @@ func (l *File) Write(fn func(tx kv.Tx) error) error {
 		contain.Log(l.Damage.logger, bug)
 		l.Damage.logger.Error("read-only: a bug in the program has ended a write; the data is not damaged")
 	}
-	return l.stopped()
+	return fmt.Errorf("%w: %w", dbfile.ErrReadOnly, bug)
 }
 
-// stopped returns nil, or wraps ErrReadOnly and the *contain.Bug that has ended a write. The write was rolled
-// back, but the memory may no longer match the file, so there are no more writes.
+// stopped returns nil, or wraps ErrReadOnly and contain.Stopped once a bug has ended a write. That write
+// was rolled back, but the memory may no longer match the file, so there are no more writes.
 func (l *File) stopped() error {
 	if bug := l.bug.Load(); bug != nil {
-		return fmt.Errorf("%w: %w", dbfile.ErrReadOnly, bug)
+		return fmt.Errorf("%w: %w", dbfile.ErrReadOnly, contain.Stopped{By: bug})
 	}
 	return nil
 }

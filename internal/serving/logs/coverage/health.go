@@ -18,7 +18,7 @@ func (t *Tracker) setHealth(line *client.CoveredLog, l *tracked, log Log, now ti
 	if l != nil && log.Source == client.SourceRelayed {
 		failure = l.failure
 	}
-	fetching := log.Source != "" && !log.Unheld && !log.Lacking
+	fetching := log.Source != "" && !log.Unheld && !log.Lacking && !log.Stuck
 	switch {
 	case line.Reason == client.ReasonFork:
 		line.Health, line.Cause = client.HealthIncomplete, line.Reason

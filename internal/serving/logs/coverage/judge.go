@@ -26,6 +26,7 @@ type Log struct {
 	Listed    bool   // it is lacking, and a named peer holds it
 	Unheld    bool   // it is the node's own log, and the node has lost entries that it had signed for
 	HeldBack  bool   // a record of an issuer is missing, in quarantine or postponed
+	Stuck     bool   // a bug keeps the node from reading one of its records
 	Failure   string // why the last request to the log's node failed, if that node is a peer
 	RelayDown bool   // the log is relayed, and the peer that relays it does not answer
 	Unrelayed bool   // the log is relayed, and its node may have missing bodies that no relay has
@@ -302,7 +303,7 @@ func whyMissing(l *tracked, log Log, waited time.Duration) string {
 	// While a frozen log is still its node's current one, nobody can learn what that node accepts.
 	case log.Frozen && (!log.Merged || log.Source != ""):
 		return client.ReasonFork
-	case log.Unheld:
+	case log.Unheld, log.Stuck && log.Processed < log.Signed:
 		return client.ReasonBehind
 	case log.Lacking || unfollowed || l != nil && l.asOf.IsZero():
 		return client.ReasonMissingLog
