@@ -76,6 +76,11 @@ type Options struct {
 	AddPeer func(domain string) error
 	// RemovePeer undoes AddPeer, with the errors of [peers.Registry.Remove]; nil leaves its route out.
 	RemovePeer func(domain string) error
+	// StorePeer makes the effect of AddPeer or RemovePeer permanent, and is required with them. It reports false
+	// if that is left to the settings.
+	StorePeer func(ctx context.Context, domain string, named bool) (bool, error)
+	// ForgetAtFollowers has the node's other processes drop a domain's cached keys; nil if there can be none.
+	ForgetAtFollowers func(ctx context.Context, domain string) error
 	// Publication waits a few seconds until another node has this node's records; nil: its route answers 404.
 	Publication func(context.Context) client.Publication
 	// RetryCertificate repeats a failed order for a certificate, or says why the node keeps waiting; nil

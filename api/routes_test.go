@@ -72,7 +72,7 @@ func TestWhatAFollowerServes(t *testing.T) {
 		}
 	}
 	for pattern, want := range map[string]bool{
-		"GET /metrics": true, "GET /debug/pprof/heap": true, "POST /admin/domains/shop.example/forget": true,
+		"GET /metrics": true, "GET /debug/pprof/heap": true, "POST /admin/domains/shop.example/forget": false,
 		"GET /admin/status": false, "POST /admin/issuers": false, "GET /admin/backup": false,
 	} {
 		method, target, _ := strings.Cut(pattern, " ")

@@ -47,6 +47,8 @@ type PeerOrder struct {
 	Note    string `json:"note,omitzero"`
 	Added   string `json:"added,omitzero"`
 	Removed string `json:"removed,omitzero"`
+	// Stored means that the node has stored the addition or the removal, so its settings need no edit.
+	Stored bool `json:"stored,omitzero"`
 }
 
 // Renamed is the answer to renaming an organisation.

@@ -97,6 +97,10 @@ type Machine struct {
 	Database bool   `json:"database,omitzero"`
 	Process  string `json:"process,omitzero"`
 	Leads    bool   `json:"leads,omitzero"`
+	// Followers are the other processes that have contacted the leader within the last ten seconds.
+	Followers []Follower `json:"followers,omitempty"`
+	// RemovedPeers are the domains that peers.domains lists, although `mir admin peer remove` has removed them.
+	RemovedPeers []string `json:"removedPeers,omitempty"`
 
 	// WriteError is why the node cannot write, in the words of the disk or the database. WritesStalled is set once no
 	// write has succeeded for 30 seconds, or records have kept failing for that long at a node that is still ready.
@@ -184,6 +188,14 @@ type Machine struct {
 	// Lost lists the revocations and denials that a restore has lost and no peer has returned. It is set
 	// only together with Restore.
 	Lost []LostRecord `json:"lost,omitempty"`
+}
+
+// Follower is a process of a node on PostgreSQL that does not lead.
+type Follower struct {
+	Process string `json:"process"` // its host and its data folder
+	// Differs names the settings in which it differs from the leader, among those that matter after a takeover.
+	Differs    []string `json:"differs,omitempty"`
+	StartAlone bool     `json:"startAlone,omitzero"` // it has the setting origin.start_alone
 }
 
 // OwnAddress is what a node has learned by sending challenges to its own public address.

@@ -68,6 +68,7 @@ func (p *parts) newAPI() (*api.API, error) {
 	}
 	if p.sharing.onDatabase() {
 		options.Checks = append(options.Checks, p.databaseCheck())
+		options.ForgetAtFollowers = p.forgetAtFollowers
 	}
 	if p.key != nil {
 		if err := p.addFederation(&options); err != nil {

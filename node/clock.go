@@ -11,7 +11,7 @@ import (
 // postpones its observations of keys, its roots and delayed erasures, and keeps old backups, feed
 // events and rows of the access log.
 func (p *parts) clockInDoubt() error {
-	if p.federation == nil || len(p.config.Peers.Domains) == 0 {
+	if p.federation == nil || len(p.peerList.Domains()) == 0 {
 		return p.clocks.Disputed()
 	}
 	if !p.clocks.Compared() && p.store.Ready() != nil { // an open log has stopped waiting for peers

@@ -74,7 +74,11 @@ func (p *process) callLeader(ctx context.Context) error {
 	address := p.lease.Leader().Address
 	calling, cancel := context.WithTimeout(ctx, contactTimeout)
 	defer cancel()
-	p.contact.note(p.lease.Epoch() != 0 || p.relay.Visit(calling, address, contactPath))
+	path := contactPath
+	if s, r := p.current(); s == following {
+		path += "?" + r.parts.introduction().Encode()
+	}
+	p.contact.note(p.lease.Epoch() != 0 || p.relay.Visit(calling, address, path))
 	fault := p.contact.fault(ctx)
 	if fault != nil && !p.contactLost {
 		p.logger.Error("this process asks for no traffic", "error", fault, "leader", address)
@@ -85,11 +89,12 @@ func (p *process) callLeader(ctx context.Context) error {
 }
 
 // answerCall answers callLeader. The caller may have reached itself, if both have the same loopback address.
-func (p *process) answerCall(w http.ResponseWriter) {
+func (p *process) answerCall(w http.ResponseWriter, r *http.Request) {
 	if p.lease.Epoch() == 0 {
 		server.TryAgain(w, "this process does not lead the node")
 		return
 	}
+	p.followers.hear(r.URL.Query())
 	w.WriteHeader(http.StatusNoContent)
 }
 

@@ -87,7 +87,7 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 			AcceptGaps: gaps,
 		},
 		Peers: gossip.PeerOptions{
-			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
+			Domains: p.peerList.Domains(), Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
 			Block: c.Peers.Block, Max: c.Peers.Max, StaleAfter: c.Peers.StaleLimit(), AcceptKeys: c.Peers.AcceptKeys,
 		},
 		Store: p.store, Outside: outside, Verifier: p.verifier, Revoked: p.keyFacts.Status.Revoked, Clocks: p.clocks,
@@ -203,6 +203,7 @@ func (p *parts) addFederation(o *api.Options) error {
 	o.Federation = p.federation
 	o.AddPeer = p.federation.Registry().Add
 	o.RemovePeer = p.federation.Registry().Remove
+	o.StorePeer = p.storePeer
 	o.Publication = p.publication.Await
 	o.SignErasure = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
 	return nil

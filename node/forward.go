@@ -85,7 +85,7 @@ func (p *process) serveReaderBy(reader *role, w http.ResponseWriter, r *http.Req
 // Operator serves the requests that are about this process, such as its metrics, and leaves all
 // others to the leader.
 func (p *process) Operator() http.Handler {
-	return p.peerChanges.watch(func(w http.ResponseWriter, r *http.Request) {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case p.routes().FollowerServesOperator(r):
 			p.serveAtOnce(w, r, (*api.API).Operator)
@@ -122,8 +122,8 @@ func (p *process) receiver() server.Receiver {
 		}
 	}
 	public := func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == contactPath && r.Method == http.MethodGet {
-			p.answerCall(w)
+		if r.URL.Path == contactPath && server.IsVisit(r) {
+			p.answerCall(w, r)
 			return
 		}
 		// While this process opens the leader's role, it can already answer readers.
@@ -133,7 +133,7 @@ func (p *process) receiver() server.Receiver {
 	}
 	return server.Receiver{
 		Address: p.config.Store.Listen, Connections: p.config.Limits.Connections,
-		Public: http.HandlerFunc(public), Operator: p.peerChanges.watch(operator),
+		Public: http.HandlerFunc(public), Operator: http.HandlerFunc(operator),
 	}
 }
 

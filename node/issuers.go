@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"slices"
 	"time"
 
 	"mirnode/api"
@@ -198,7 +197,7 @@ func (p *parts) isNamed(domain string) bool {
 		return false
 	}
 	peer, admitted := p.federation.Registry().Peer(domain)
-	return (admitted && peer.Configured) || slices.Contains(p.config.Peers.Domains, domain)
+	return (admitted && peer.Configured) || p.peerList.Has(domain)
 }
 
 // domainsWaiting is a detail of /readyz. The node is ready meanwhile, and its answers mark those issuers.

@@ -24,13 +24,14 @@ func (p *parts) makeKeyFacts() {
 		}
 	}
 	p.observers.current = quorum.NewCurrent(quorum.New(c.Peers.Quorum, quorum.ByRegistrableDomain, configured...))
+	isNamed := func(domain string) bool { return domain == c.LogOrigin().Domain || p.peerList.Has(domain) }
 	lookUp := p.discoverer.Keys // reading a claim calls it
 	if c.IsMirror() {
 		lookUp = p.mirroring.keys.Keys
 	}
 	p.keyFacts = keyfacts.New(keyfacts.Options{
 		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
-		Named: configured, Keys: p.discoverer, LookUp: lookUp, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
+		Named: isNamed, Keys: p.discoverer, LookUp: lookUp, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
 	})
 	started := p.now()
 	p.seniority = seniority.New(seniority.Options{

@@ -51,6 +51,10 @@ func (p *parts) machine() client.Machine {
 	if p.sharing.onDatabase() {
 		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
 	}
+	if p.sharing.followers != nil {
+		m.Followers = p.sharing.followers.describe(p.settingDigests())
+	}
+	m.RemovedPeers = p.peerList.Removed()
 	p.describeWrites(&m)
 	p.describeResults(&m)
 	return m

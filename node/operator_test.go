@@ -226,24 +226,3 @@ func TestProcessesStayReadyDuringATakeover(t *testing.T) {
 	})
 	s.mir("status", "--wait", "1m", "--operator", s.operator(1))
 }
-
-func TestAnAddedPeerOutlastsATakeover(t *testing.T) {
-	s := newShared(t)
-	leader := s.ready(s.process(0))
-	follower := s.ready(s.process(1, "MIR_ORIGIN_START_ALONE=true")) // the peer never answers
-	file := writeFile(t, "node.yaml", "domain: node.test\noperator_listen: "+s.operator(1)+
-		"\nnode_key: "+s.config.NodeKey+"\naccounts: {key_file: "+s.config.Accounts.KeyFile+
-		"}\nstore: {url: '"+s.config.Store.URL+"'}\n")
-	o := &operated{t: t}
-	o.says(s.mir("admin", "peer", "add", "peer.test", "--config", file), "peer.test was added",
-		"each of the other processes")
-	if out, err := s.command("admin", "peer", "add", "node.test", "--config", file).CombinedOutput(); err == nil {
-		t.Errorf("the node became its own peer: %s", out)
-	}
-	s.awaitText(leader.url+"/peers", "peer.test")
-
-	leader.end(t, os.Kill)
-	status, _ := s.command("status", "--operator", s.operator(1), "--retry-for", "1m").CombinedOutput()
-	o.says(string(status), "data1, whose status this is", "peer.test")
-	s.awaitText(follower.url+"/peers", "peer.test")
-}

@@ -36,6 +36,7 @@ import (
 	"mirnode/internal/serving/trust/seniority"
 	"mirnode/internal/serving/view"
 	"mirnode/node/internal/bulletin"
+	"mirnode/node/internal/peerlist"
 	"mirnode/store"
 	"mirnode/verifier"
 )
@@ -65,6 +66,7 @@ type parts struct {
 	declarations *declaration.Service
 	decisions    *decision.Book
 	blocks       *block.List
+	peerList     *peerlist.List
 	observers    observerList
 	resolver     resolverState
 	misses       *misses.Counter
@@ -120,6 +122,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "discovery", Open: p.openDiscovery},
 		{Name: "verifier", Open: p.openVerifier},
 		{Name: "store", Open: p.openStore},
+		{Name: "discovery", Open: p.openForgetting, Skip: !p.sharing.onDatabase()},
 		{Name: "misses", Open: p.openMisses},
 		{Name: "sole", Open: p.openGuard},
 		{Name: "bulletin", Open: p.openBoard, Role: view.Follower},
@@ -130,6 +133,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "erasure", Open: p.openErasures},
 		{Name: "partial", Open: p.openSelection},
 		{Name: "restore", Open: p.openRevocations},
+		{Name: "peerlist", Open: p.openPeerList},
 		{Name: "decision", Open: p.openDecisions},
 		{Name: "block", Open: p.openBlocks},
 		{Name: "withholding", Open: p.openWithholding, Skip: alone},
@@ -170,6 +174,7 @@ func (p *parts) rows() []view.Row {
 // openParts opens the parts without starting their work. After an error, nothing is left open.
 func openParts(ctx context.Context, e environment, s sharing) (*parts, error) {
 	p := &parts{environment: e, sharing: s, runtime: view.New(s.role(), e.logger), guard: sole.New()}
+	p.peerList = peerlist.New(p.config.Peers.Domains, s.onDatabase())
 	p.config.MayContact = p.guard.MayContact
 	if err := p.runtime.Open(ctx, p.rows()); err != nil {
 		return nil, errors.Join(err, p.close())

@@ -39,12 +39,11 @@ const (
 // lease. The package comment describes its states and its loops.
 type process struct {
 	environment
-	name        string // its host and data_dir
-	db          *postgres.Server
-	folder      *flock.Flock // data_dir, locked
-	lease       *lease.Keeper
-	relay       *server.Relay
-	peerChanges peerChanges
+	name   string // its host and data_dir
+	db     *postgres.Server
+	folder *flock.Flock // data_dir, locked
+	lease  *lease.Keeper
+	relay  *server.Relay
 
 	streams    context.Context // ends the streams that the process forwards
 	endStreams context.CancelFunc
@@ -55,6 +54,7 @@ type process struct {
 
 	contactLoop loop
 	contact     contact
+	followers   followers
 	contactLost bool // the fault has been logged; only the contact loop uses it
 
 	// signed is the newest checkpoint of the local log in any earlier role. Only the role loop uses it.

@@ -53,10 +53,9 @@ func (p *process) newRole(ctx context.Context, epoch int64) (_ *role, err error)
 		s.contact = &p.contact
 	} else {
 		s.appended = r.observe
+		s.followers = &p.followers
 	}
-	e := p.environment
-	e.config = p.peerChanges.apply(e.config)
-	if r.parts, err = openParts(ctx, e, s); err != nil {
+	if r.parts, err = openParts(ctx, p.environment, s); err != nil {
 		return nil, err
 	}
 	r.ctx, r.cancel = context.WithCancel(context.WithoutCancel(ctx))

@@ -33,6 +33,7 @@ type sharing struct {
 	appended  func(*protocol.Claim) // is told of the claims that other processes append; may be nil
 	askLeader func(id string)       // has the leader look up an issuer or an assertion; nil unless following
 	contact   *contact              // with the leader; nil unless following
+	followers *followers            // nil unless leading
 }
 
 func (s sharing) onDatabase() bool { return s.db != nil }

@@ -139,6 +139,8 @@ type API struct {
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
 	AddPeer            func(domain string) error
 	RemovePeer         func(domain string) error
+	StorePeer          func(ctx context.Context, domain string, named bool) (bool, error)
+	ForgetAtFollowers  func(ctx context.Context, domain string) error
 	Guard              *sole.Guard
 	RetryCertificate   func(ctx context.Context) error
 

@@ -41,7 +41,10 @@ func (a *API) forget(r *http.Request) (any, error) {
 		return nil, err
 	}
 	a.Keys.Forget(domain)
-	return client.Forgotten{Domain: domain}, nil
+	if a.ForgetAtFollowers != nil {
+		err = a.ForgetAtFollowers(r.Context(), domain)
+	}
+	return client.Forgotten{Domain: domain}, err
 }
 
 // peerOrder handles POST /admin/peers/{domain}/…. what names the order in the log.
@@ -84,18 +87,20 @@ func (a *API) unblockPeer(r *http.Request, domain string) (client.PeerOrder, err
 	return client.PeerOrder{Unblocked: domain}, a.Federation.Unblock(r.Context(), domain)
 }
 
-func (a *API) addPeer(_ *http.Request, domain string) (client.PeerOrder, error) {
+func (a *API) addPeer(r *http.Request, domain string) (client.PeerOrder, error) {
 	if err := a.AddPeer(domain); err != nil {
 		return client.PeerOrder{}, wire.Refuse(http.StatusConflict, "check peers.block and peers.max, and `mir admin "+
 			"peer unblock`", "%s cannot be a peer: %v", domain, err)
 	}
-	return client.PeerOrder{Added: domain}, nil
+	stored, err := a.StorePeer(r.Context(), domain, true)
+	return client.PeerOrder{Added: domain, Stored: stored}, err
 }
 
-func (a *API) removePeer(_ *http.Request, domain string) (client.PeerOrder, error) {
+func (a *API) removePeer(r *http.Request, domain string) (client.PeerOrder, error) {
 	if err := a.RemovePeer(domain); err != nil {
 		return client.PeerOrder{}, wire.Refuse(http.StatusConflict, "delete its address from peers.addresses, and "+
 			"restart the node", "%s cannot be removed: %v", domain, err)
 	}
-	return client.PeerOrder{Removed: domain}, nil
+	stored, err := a.StorePeer(r.Context(), domain, false)
+	return client.PeerOrder{Removed: domain, Stored: stored}, err
 }

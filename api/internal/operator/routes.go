@@ -29,7 +29,7 @@ func (a *API) table() []route {
 		{pattern: "GET /debug/pprof/trace", handle: pprof.Trace, local: true},
 		{pattern: "GET /admin/status", handle: order(a.status), quiet: true}, // monitors ask for it all day
 		{pattern: "POST /admin/claims/{claimId}/erase", handle: order(a.erase)},
-		{pattern: "POST /admin/domains/{domain}/forget", handle: order(a.forget), local: true},
+		{pattern: "POST /admin/domains/{domain}/forget", handle: order(a.forget)},
 		{pattern: "POST /admin/peers/{domain}/retry", handle: order(peer("asked", a.retryPeer))},
 		{pattern: "POST /admin/peers/{domain}/block", handle: order(peer("blocked", a.blockPeer))},
 		{pattern: "POST /admin/peers/{domain}/unblock", handle: order(peer("unblocked", a.unblockPeer))},

@@ -139,7 +139,7 @@ func (relay *Relay) Visit(ctx context.Context, address, path string) bool {
 	if err != nil {
 		return false
 	}
-	r.Header.Set(clientHeader, "0.0.0.0:0") // no client has this address, so none pays for the request
+	r.Header.Set(clientHeader, visitor)
 	answer, err := relay.proxy.Transport.RoundTrip(r)
 	if err != nil {
 		return false
@@ -148,6 +148,12 @@ func (relay *Relay) Visit(ctx context.Context, address, path string) bool {
 	_, _ = io.Copy(io.Discard, answer.Body) // so that the connection can be used again
 	return answer.StatusCode != http.StatusServiceUnavailable && answer.StatusCode != http.StatusTooManyRequests
 }
+
+// visitor is the address from which a visit comes. No client has it, so none pays for the request.
+const visitor = "0.0.0.0:0"
+
+// IsVisit reports whether a received request comes from [Relay.Visit], and not from a client.
+func IsVisit(r *http.Request) bool { return r.RemoteAddr == visitor }
 
 // streamWriter bounds each write instead of the whole answer, which the leader bounds.
 type streamWriter struct{ http.ResponseWriter }

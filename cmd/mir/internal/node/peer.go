@@ -23,8 +23,8 @@ func newPeerAddCommand() *cobra.Command {
 		Use:   "add DOMAIN",
 		Short: "Add a peer to the settings and to the running node",
 		Long: "Adds the domain to peers.domains in the node's settings. The node starts to mirror it without a\n" +
-			"restart. The other operator has to add your domain too. On PostgreSQL, run the command for\n" +
-			"each process of the node.\n\n" +
+			"restart. The other operator has to add your domain too. On PostgreSQL, the node stores the peer\n" +
+			"for all of its processes instead, and their settings stay as they are.\n\n" +
 			"The command says whether the peer's node was found, but adds the peer and exits with 0 either way.\n" +
 			"It also gives a closed peer its vote back, even if that peer now has another key.",
 		Args: cobra.ExactArgs(1),
@@ -45,8 +45,8 @@ func newPeerRemoveCommand() *cobra.Command {
 		Use:   "remove DOMAIN",
 		Short: "Remove a peer from the settings and from the running node",
 		Long: "Removes the domain from peers.domains in the node's settings. The node stops waiting for it without\n" +
-			"a restart, and keeps the records that it already has. On PostgreSQL, run the command for each\n" +
-			"process of the node.\n\n" +
+			"a restart, and keeps the records that it already has. On PostgreSQL, the node stores the removal\n" +
+			"for all of its processes instead, and their settings stay as they are.\n\n" +
 			"What the peer has observed so far keeps its vote. If you distrust the peer, use\n" +
 			"`mir admin peer block`. You do not have to remove a peer that has closed.",
 		Args: cobra.ExactArgs(1),
@@ -91,12 +91,12 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	_, raw, err := cli.Send[client.PeerOrder](c.operator, http.MethodPost, "/admin/peers/"+c.domain+"/add", nil)
+	order, raw, err := cli.Send[client.PeerOrder](c.operator, http.MethodPost, "/admin/peers/"+c.domain+"/add", nil)
 	if err != nil {
 		return err
 	}
 	listed := ""
-	if c.file != "" {
+	if !order.Stored && c.file != "" {
 		if err := addToSetting(c.file, "peers", "domains", c.domain); err != nil {
 			return cli.WithHint("the node has the peer only until it stops: "+err.Error(),
 				editAdvice(err, "add the domain to"))
@@ -116,12 +116,8 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 		cli.Note(cmd, "This node keeps trying, and meanwhile tells readers that it may lack records. If the name is "+
 			"wrong, run: mir admin peer remove %s", c.domain)
 	}
-	if c.file == "" {
+	if !order.Stored && c.file == "" {
 		return printUnsaved(cmd, raw, result, "add it to")
-	}
-	if c.config.Store.URL != "" {
-		cli.Note(cmd, "Run this command for each of the other processes too, so that they keep the peer when they "+
-			"take the lead.")
 	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
@@ -157,24 +153,19 @@ func runPeerRemove(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	_, raw, err := cli.Send[client.PeerOrder](c.operator, http.MethodPost, "/admin/peers/"+c.domain+"/remove", nil)
+	order, raw, err := cli.Send[client.PeerOrder](c.operator, http.MethodPost, "/admin/peers/"+c.domain+"/remove", nil)
 	if err != nil {
 		return err
 	}
-	if c.file == "" {
-		return printUnsaved(cmd, raw, "The node no longer names "+c.domain+" as a peer.", "remove it from")
-	}
-	switch err := removeFromSetting(c.file, "peers", "domains", c.domain); {
-	case errors.Is(err, errNotListed):
-		return cli.Rejected(cli.WithHint("peers.domains in "+c.file+" does not list "+c.domain,
-			"`mir status` lists the peers. If a flag or an environment variable names this one, remove it there too."))
-	case err != nil:
-		return cli.WithHint("the peer will return when the node restarts: "+err.Error(),
-			editAdvice(err, "remove the domain from"))
-	}
-	if c.config.Store.URL != "" {
-		cli.Note(cmd, "Run this command for each of the other processes too, so that the peer does not return when "+
-			"they take the lead.")
+	from := "the peers"
+	if !order.Stored {
+		if c.file == "" {
+			return printUnsaved(cmd, raw, "The node no longer names "+c.domain+" as a peer.", "remove it from")
+		}
+		if err := c.removeFromFile(); err != nil {
+			return err
+		}
+		from += " in " + c.file
 	}
 	if admission := peers.Admission(c.config.Peers.Admission); admission == peers.Transitive || admission == peers.Open {
 		cli.Note(cmd, "Because peers.admission is %s, the node may still mirror the log of %s. To prevent that, "+
@@ -183,10 +174,22 @@ func runPeerRemove(cmd *cobra.Command, args []string) error {
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
 	}
-	return cli.Print(cmd, "Removed %s from the peers in %s. The node keeps the records that it already has.\n"+
+	return cli.Print(cmd, "Removed %s from %s. The node keeps the records that it already has.\n"+
 		"If that peer is silent, answers go on mentioning it for ten minutes.\n"+
 		"What it has observed so far keeps its vote. If you distrust it, run: mir admin peer block %[1]s\n",
-		c.domain, c.file)
+		c.domain, from)
+}
+
+func (c peerChange) removeFromFile() error {
+	switch err := removeFromSetting(c.file, "peers", "domains", c.domain); {
+	case errors.Is(err, errNotListed):
+		return cli.Rejected(cli.WithHint("peers.domains in "+c.file+" does not list "+c.domain,
+			"`mir status` lists the peers. If a flag or an environment variable names this one, remove it there too."))
+	case err != nil:
+		return cli.WithHint("the peer will return when the node restarts: "+err.Error(),
+			editAdvice(err, "remove the domain from"))
+	}
+	return nil
 }
 
 // printUnsaved reports a change that only the running node has, and the edit that makes it last.

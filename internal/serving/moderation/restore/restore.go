@@ -78,6 +78,8 @@ const (
 	// Decision is the operator's latest decision about something, in JSON. Package decision bounds
 	// their number, and the journal never forgets one.
 	Decision Kind = "decision"
+	// Peer says that a command has added or removed a peer, in JSON. See package peerlist.
+	Peer Kind = "peer"
 
 	// own is the kind of the entries that the journal keeps about itself.
 	own Kind = "journal"

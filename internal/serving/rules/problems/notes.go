@@ -48,6 +48,7 @@ func Notes(status *client.Status, blocks []client.Block) []Note {
 	n.lockOuts()
 	n.budgets()
 	n.fullShares()
+	n.processes()
 	n.choices()
 	n.otherNodes()
 	n.surroundings()
@@ -85,10 +86,6 @@ func (n *noter) lockOuts() {
 // choices names what the operator has decided to do without.
 func (n *noter) choices() {
 	m := &n.Machine
-	if m.StartAlone && !n.isListed(StartAlone) {
-		n.tell(saysStartAlone, "Remove that setting, or its flag or variable, before the next start. With it, a "+
-			"restore can fork the log.")
-	}
 	_, open := n.namedOwners()
 	const risk = "Without a quorum of peers, it cannot learn about keys, domains and nodes that were gone before it " +
 		"joined, so it may lack their records. "

@@ -5,7 +5,7 @@
 // stranger can cause at will, are only [Notes]. The list is made in three steps:
 //
 //  1. The rules find every trouble in a [client.Status]. They are in readiness.go, results.go, machine.go,
-//     room.go, bugs.go, federation.go and restore.go, and read nothing but the status.
+//     room.go, bugs.go, processes.go, federation.go and restore.go, and read nothing but the status.
 //  2. A trouble that may pass, such as a peer's restart, becomes a problem only once it has lasted.
 //  3. A problem that follows from another one stays hidden until its cause has ended.
 //
@@ -54,6 +54,7 @@ func find(status *client.Status) []trouble {
 	f.revocationsFile()
 	if isFollower := status.Machine.Database && !status.Machine.Leads; !isFollower {
 		f.startAlone()
+		f.followers()
 		f.restore()
 		f.federation()
 	}

@@ -133,6 +133,12 @@ func addressFails(hasBeenReached bool) change {
 
 func startsAlone(s *client.Status) { s.Machine.StartAlone = true }
 
+func withFollower(follower client.Follower) func(*client.Status) {
+	return func(s *client.Status) {
+		s.Machine.Database, s.Machine.Leads, s.Machine.Followers = true, true, []client.Follower{follower}
+	}
+}
+
 func lostDenial(s *client.Status) {
 	s.Machine.Restore, s.Machine.Lost = &client.Restore{}, []client.LostRecord{{IssuerID: "issuer_1"}}
 }
@@ -297,6 +303,14 @@ func TestProblems(t *testing.T) {
 			changes{startsAlone, silentFor(0, time.Minute), func(s *client.Status) { s.Coverage.Logs = s.Coverage.Logs[:1] }},
 			"", "",
 		},
+		"start_alone is set at a follower": {
+			changes{withFollower(client.Follower{Process: "b:/data", StartAlone: true})}, "start-alone", "Remove that setting",
+		},
+		"a follower names other peers": {
+			changes{withFollower(client.Follower{Process: "b:/data", Differs: []string{"peers.domains"}})},
+			"process-differs", "the same values",
+		},
+		"a follower has the same settings": {changes{withFollower(client.Follower{Process: "b:/data"})}, "", ""},
 		"rows of a database are gone": {
 			changes{readOnly, check("store", false, problems.SaysDamaged), func(s *client.Status) { s.Machine.Database = true }},
 			"damage", "deleted from the database. Restore the database from a backup (that undoes",

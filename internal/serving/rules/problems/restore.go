@@ -65,20 +65,6 @@ func (f *finder) revocationsFile() {
 	}
 }
 
-const saysStartAlone = "origin.start_alone is set, so the node does not ask its peers where its log ends"
-
-// startAlone finds origin.start_alone set although a named peer answers. Until then, the setting gets a note.
-func (f *finder) startAlone() {
-	canConfirm := func(p client.Peer) bool {
-		_, isNamed := f.namedLog(p.Domain)
-		return isNamed && answers(p)
-	}
-	if f.Machine.StartAlone && slices.ContainsFunc(f.Peers, canConfirm) {
-		f.add(StartAlone, saysStartAlone, "Remove that setting, or its flag or variable, and restart the node. With "+
-			"it, a restore does not fetch the records that the peers have, and can fork the log.")
-	}
-}
-
 // restore finds a restore that waits for its review.
 func (f *finder) restore() {
 	r := f.Machine.Restore

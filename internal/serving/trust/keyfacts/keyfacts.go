@@ -46,7 +46,7 @@ type Options struct {
 	Key       ed25519.PrivateKey // this node's key, which signs its findings about late entries
 	Network   protocol.Network
 	Observers *quorum.Current    // the nodes whose word counts
-	Named     []string           // the domains of the peers in the settings
+	Named     func(string) bool  // reports whether the operator names a domain as a peer
 	Keys      verifier.KeySource // finds a key that a domain publishes now
 	// LookUp returns all that a domain publishes, from a cache while that is fresh.
 	LookUp func(ctx context.Context, domain string) (*discovery.Report, error)

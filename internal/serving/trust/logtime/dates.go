@@ -99,7 +99,7 @@ func (t *Times) inheritedDate(positions []store.LogPosition) time.Time {
 
 // Named reports whether a node is this one, or a peer that its operator names or once named.
 func (t *Times) Named(node string) bool {
-	return t.options.Observers.Get().Chosen(node) || slices.Contains(t.options.Named, node)
+	return t.options.Observers.Get().Chosen(node) || (t.options.Named != nil && t.options.Named(node))
 }
 
 // Observes reports whether a node's word may count, alone or within a quorum.

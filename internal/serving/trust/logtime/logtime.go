@@ -60,9 +60,9 @@ type Options struct {
 	Key  ed25519.PrivateKey // this node's key, which signs its findings
 	// Observers has the nodes whose findings count once a quorum of them agrees.
 	Observers *quorum.Current
-	// Named has the domains of the peers in the node's settings. Their logs date records even while a
-	// fork has suspended their votes.
-	Named []string
+	// Named, if set, reports whether the operator names a domain as a peer. Such a peer's log dates
+	// records even while a fork has suspended its vote. It must not block.
+	Named func(domain string) bool
 	// Clock, if set, returns an error while this node's clock is known to be wrong.
 	Clock  func() error
 	Now    func() time.Time

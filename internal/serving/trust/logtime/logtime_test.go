@@ -49,7 +49,8 @@ func (n *node) must(err error) {
 
 func (n *node) restart() {
 	n.Times = logtime.New(logtime.Options{
-		Node: "self.test", Named: []string{"b.test"}, Now: func() time.Time { return n.now },
+		Node: "self.test", Named: func(domain string) bool { return domain == "b.test" },
+		Now:       func() time.Time { return n.now },
 		Observers: quorum.NewCurrent(quorum.New(2, quorum.ByRegistrableDomain, "self.test", "a.test")),
 		Logger:    slog.New(slog.DiscardHandler),
 	})
