@@ -195,7 +195,7 @@ func (l *File) Write(fn func(tx kv.Tx) error) error {
 	}
 	if l.bug.CompareAndSwap(nil, bug) {
 		contain.Log(l.Damage.logger, bug)
-		l.Damage.logger.Error("read-only: a bug in the program has ended a write; the data is not damaged")
+		l.Damage.logger.Error("read-only: a bug in the program has ended a write; upgrade the node")
 	}
 	return fmt.Errorf("%w: %w", dbfile.ErrReadOnly, bug)
 }

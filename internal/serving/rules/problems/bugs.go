@@ -17,7 +17,7 @@ func (f *finder) bugs() {
 	m := &f.Machine
 	if m.WriteBug {
 		f.note(trouble{blocks: true, Problem: New(Bug, "the node has stopped writing, because "+m.WriteError,
-			"Upgrade mir. The data is not damaged. Until then, try the steps at "+
+			"Upgrade mir. Until then, try the steps at "+
 				"/manual/guides/troubleshoot#a-bug-in-the-program", reportBug)})
 	}
 	for _, bug := range m.Bugs[:min(len(m.Bugs), maxLogs)] {

@@ -200,7 +200,7 @@ func TestProblems(t *testing.T) {
 		},
 		"a bug hides a descriptor": {changes{meets(client.Bug{Node: "peer.test"})}, "bug", "Upgrade mir"},
 		"a bug has stopped the writes": {
-			changes{stalled, func(s *client.Status) { s.Machine.WriteBug = true }}, "bug", "The data is not damaged",
+			changes{stalled, func(s *client.Status) { s.Machine.WriteBug = true }}, "bug", "has stopped writing",
 		},
 		"the node keeps crashing": {changes{func(s *client.Status) { s.Machine.UncleanStarts = 6 }}, "crashes", "6 times"},
 		"a peer stays away while another is outvoted": {
