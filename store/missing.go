@@ -148,7 +148,8 @@ func (s *Store) MissingOf(
 
 // MissingDespite returns up to limit missing bodies in the logs of a node, by its domain, that were
 // asked for at least so many times. They are in log order, and none is a claim or postponed.
-func (s *Store) MissingDespite(ctx context.Context, domain string, attempts, limit int) (list []MissingRecord, _ error) {
+func (s *Store) MissingDespite(ctx context.Context, domain string, attempts, limit int) ([]MissingRecord, error) {
+	var list []MissingRecord
 	logs := slices.DeleteFunc(s.logs.of(domain), func(log *originLog) bool {
 		state := s.logs.snapshot(log)
 		return state.Missing == state.Postponed // there may be millions of those

@@ -10,7 +10,8 @@ in_halves      = printf '1\n2\n' | $(IN_MEMORY) xargs -n 1 -P 2 env $(SOAK_TEST)
 # How many random stories `make soak-walk` plays, from SEED on.
 WALKS         ?= $(call sized,100,200)
 BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
-	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows soak-issuers soak-publishing
+	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows soak-issuers soak-publishing \
+	soak-odd-records
 DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 
 .PHONY: soak soak-others soak-faults soak-postgres $(BUSY_SOAKS)
@@ -59,6 +60,9 @@ soak-stories: deps
 soak-issuers:
 	$(SOAK_TEST) -run ManyIssuers ./internal/serving/services/issuers
 	$(IN_MEMORY) $(SOAK_TEST) -v -run ManyIssuers ./test/federation -named-issuers 20000 -relayed-issuers 8000
+
+soak-odd-records:
+	$(IN_MEMORY) $(SOAK_TEST) -run OddRecords ./test/federation -odd-logs $(call sized,100,500)
 
 # These tests work on clones, so they see only what has been committed.
 soak-publishing: all-modules

@@ -197,14 +197,25 @@ func (h *faultyHome) newGuest(name string) *guest {
 	g := &guest{home: h, nonce: hashOfFile(name)[:32], domain: name + ".test"}
 	g.id = protocol.IssuerID(faultyDomain, g.nonce)
 	g.keys = []issuerKey{newIssuerKey(name), newIssuerKey(name + " spare")}
-	token := protocol.DomainToken(g.id, g.domain, g.nonce)
-	h.Must(h.names.Publish(g.domain, testnet.Domain{
-		TTL:   3600,
-		Keys:  []testnet.Key{{Public: protocol.EncodePublicKey(g.keys[0].public()), Fingerprint: g.keys[0].fingerprint()}},
-		Texts: map[string][]string{protocol.VerifyLabel + g.domain: {token}},
-	}))
+	g.publish()
 	return g
 }
+
+// publish has the issuer's domain publish its first key and its token, and the tokens of other issuers.
+func (g *guest) publish(others ...*guest) {
+	g.home.t.Helper()
+	var tokens []string
+	for _, holder := range append(others, g) {
+		tokens = append(tokens, protocol.DomainToken(holder.id, g.domain, holder.nonce))
+	}
+	g.home.Must(g.home.names.Publish(g.domain, testnet.Domain{
+		TTL:   3600,
+		Keys:  []testnet.Key{{Public: g.keys[0].encoded(), Fingerprint: g.keys[0].fingerprint()}},
+		Texts: map[string][]string{protocol.VerifyLabel + g.domain: tokens},
+	}))
+}
+
+func (k issuerKey) encoded() string { return protocol.EncodePublicKey(k.public()) }
 
 // record returns the issuer's next record.
 func (g *guest) record() unsigned {
@@ -213,7 +224,7 @@ func (g *guest) record() unsigned {
 	for _, key := range g.keys {
 		keys = append(keys, rawObject{
 			"algorithm": protocol.Ed25519, "created": g.home.began, "fingerprint": key.fingerprint(),
-			"pub": protocol.EncodePublicKey(key.public()),
+			"pub": key.encoded(),
 		})
 	}
 	return g.home.ofNode(protocol.KindIssuer, rawObject{

@@ -61,7 +61,9 @@ func (h *faultyHome) awaitDenial(nodes ...*client.Client) {
 
 // onRequestFor has a function see the requests for a body, and counts them. The function reports whether
 // it has answered.
-func (h *faultyHome) onRequestFor(record peer.Record, answer func(http.ResponseWriter, *http.Request) bool) *atomic.Int64 {
+func (h *faultyHome) onRequestFor(
+	record peer.Record, answer func(http.ResponseWriter, *http.Request) bool,
+) *atomic.Int64 {
 	var count atomic.Int64
 	intercept := func(w http.ResponseWriter, r *http.Request, hashes string) bool {
 		if !strings.Contains(hashes, hex.EncodeToString(record.Hash[:])) {
