@@ -62,9 +62,9 @@ func ReplaceSecret(path string, data []byte) error {
 }
 
 // Write replaces a file, or a link itself, by what write writes, unless that fails. The mode is for a
-// new file, before the umask.
+// new file, before the umask. On Linux, a crash leaves no part of a new file, except on network disks.
 func Write(path string, mode fs.FileMode, write func(io.Writer) error) error {
-	pending, err := begin(path, options{mode: mode})
+	pending, err := begin(path, options{mode: mode, unnamed: true})
 	if err != nil {
 		return err
 	}
@@ -120,6 +120,7 @@ type Pending struct {
 	name       string // in dir
 	unfinished string // in dir
 	file       *os.File
+	link       func(name string) error // gives the file its name in dir; nil if it has one
 }
 
 // Begin starts to replace a file, or the target of a link. Use it to learn that a file cannot be written
@@ -132,6 +133,7 @@ type options struct {
 	mode       fs.FileMode
 	resetMode  bool // whether an existing file gets the mode too
 	followLink bool
+	unnamed    bool // whether a new file may lack a name while it is written
 }
 
 func begin(path string, o options) (*Pending, error) {
@@ -148,6 +150,11 @@ func begin(path string, o options) (*Pending, error) {
 		o.mode = secretMode // nobody else may open the file before it has the old one's group and mode
 	}
 	p := &Pending{path: path, dir: dir, name: name, unfinished: Unfinished + rand.Text()}
+	if o.unnamed && !replaces { // the system may refuse to link a file that has got another owner
+		if p.file, p.link = openUnnamed(dir, o.mode); p.file != nil {
+			return p, nil
+		}
+	}
 	if p.file, err = dir.OpenFile(p.unfinished, createNew, o.mode); err != nil {
 		_ = dir.Close()
 		return nil, failure(path, err)
@@ -176,7 +183,11 @@ func (p *Pending) Stat() (fs.FileInfo, error) { return p.file.Stat() }
 
 // Commit puts the new content in the place of the old, and returns when that is durable.
 func (p *Pending) Commit() error {
-	if err := cmp.Or(p.file.Sync(), p.file.Close()); err != nil {
+	err := p.file.Sync()
+	if err == nil && p.link != nil {
+		err = p.link(p.unfinished)
+	}
+	if err := cmp.Or(err, p.file.Close()); err != nil {
 		return failure(p.path, err)
 	}
 	if err := seam.Write(p.path, func() error { return p.dir.Rename(p.unfinished, p.name) }); err != nil {
