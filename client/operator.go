@@ -40,7 +40,7 @@ type Status struct {
 	Logs          []HeldLog       `json:"logs"`
 	Peers         []Peer          `json:"peers"`
 	Machine       Machine         `json:"machine"`
-	Mail          *MailStatus     `json:"mail"` // nil: the node has no accounts
+	Mail          *MailStatus     `json:"mail"` // nil: the node sends no mail
 
 	Objections []Objection       `json:"objections,omitempty"`       // the oldest first
 	Resets     []UnfinishedReset `json:"unfinishedResets,omitempty"` // the oldest first
@@ -92,8 +92,9 @@ type Machine struct {
 	// CertificateStarts is when the certificate became valid.
 	CertificateStarts time.Time `json:"certificateStarts,omitzero"`
 
-	// Database is set if the data is in PostgreSQL, whose backups the node knows nothing of. Process is then the host
-	// and the data folder of the process that answers, and Leads whether it is the leader. A status is the leader's.
+	// Database is set if the data is in PostgreSQL. Process is then the host and the data folder of the process that
+	// answers, and Leads whether it is the leader. A status is the leader's, but its Scrub and its members about
+	// backups are those of the process that was asked.
 	Database bool   `json:"database,omitzero"`
 	Process  string `json:"process,omitzero"`
 	Leads    bool   `json:"leads,omitzero"`
@@ -166,6 +167,8 @@ type Machine struct {
 
 	// ForeignLogs names the logs of another domain or network that an earlier release has mixed into the data.
 	ForeignLogs []string `json:"foreignLogs,omitempty"`
+	// Accounts is set if people can log in at this node.
+	Accounts bool `json:"accounts,omitzero"`
 	// StartAlone is the setting origin.start_alone, which must not stay set.
 	StartAlone bool `json:"startAlone,omitzero"`
 	// ProxyWarning is set if the node's environment names a proxy, which the node does not use.

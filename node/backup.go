@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"mirnode/internal/base/disk"
 	"mirnode/internal/base/initiative"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/format/recovery"
@@ -28,6 +29,9 @@ const lastBackupName = "last-backup"
 
 // databases returns the open databases of a node on files, by their names in a backup.
 func (p *parts) databases() map[string]kv.DB {
+	if p.sharing.onDatabase() {
+		return nil
+	}
 	open := map[string]kv.DB{backup.LogFile: p.store.DB(), backup.AuditFile: p.audit.DB()}
 	if p.feed != nil {
 		open[backup.FeedFile] = p.feed.DB()
@@ -76,15 +80,12 @@ func (p *parts) lastBackup() time.Time {
 
 // viewForBackup returns the data for a backup that a restore would accept. The caller must write or close it.
 func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, error) {
-	if p.sharing.onDatabase() {
-		return nil, ErrInDatabase
-	}
 	if p.store.OtherKey() {
 		return nil, errors.New(
 			"the node's key is not the one that signed its log, so a restore would refuse this backup")
 	}
 	source := p.config.BackupSource()
-	source.Open = p.databases()
+	source.Open, source.Database = p.databases(), p.sharing.backups
 	want := p.config.Expect()
 	if source.Key = p.keysToRescue().Node; source.Key != nil {
 		want.KeyPath, want.SpareKey = "", source.Key
@@ -92,8 +93,9 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	if !withKey {
 		source.KeyPath = ""
 	}
-	// This gives all rows in the copy their proof, if the log takes entries.
-	_, _ = p.audit.Publish(initiative.Own(ctx, p.clockInDoubt))
+	if !p.sharing.follows() { // this gives all rows in the copy their proof, if the log takes entries
+		_, _ = p.audit.Publish(initiative.Own(ctx, p.clockInDoubt))
+	}
 	return p.scrubbedView(ctx, source, want)
 }
 
@@ -109,7 +111,7 @@ func (p *parts) keysToRescue() (held settings.HeldKeys) {
 }
 
 func (p *parts) writeView(ctx context.Context, data *backup.View, w io.Writer) error {
-	free, _ := p.dataDisk()
+	free, _ := disk.Space(p.config.DataDir)
 	return data.Write(ctx, w, free)
 }
 
@@ -119,6 +121,15 @@ func (p *parts) scrubbedView(ctx context.Context, source backup.Source, want bac
 	if err == nil && data.Damage.Lines() == nil {
 		p.noteScrub(data.Damage, nil)
 		return data, nil
+	}
+	if err == nil && p.sharing.onDatabase() { // a second view would copy the whole database again
+		p.noteScrub(data.Damage, nil)
+		if !p.sharing.follows() {
+			_, _ = p.store.Scrub(ctx) // so that the leader asks its peers for the damaged records
+		}
+	}
+	if p.sharing.onDatabase() {
+		return data, err
 	}
 	if err == nil {
 		data.Close()

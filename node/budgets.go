@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mirnode/client"
+	"mirnode/internal/base/disk"
 	"mirnode/internal/serving/moderation/budget"
 	"mirnode/internal/serving/rules/payers"
 	"mirnode/internal/serving/services/backup"
@@ -70,15 +71,6 @@ func (p *parts) syncBudgets(ctx context.Context) {
 	}
 }
 
-// dataDisk returns the free space and the size of the disk of data_dir, or zeros.
-func (p *parts) dataDisk() (free, size uint64) {
-	var disk unix.Statfs_t
-	if unix.Statfs(p.config.DataDir, &disk) != nil {
-		return 0, 0
-	}
-	return disk.Bavail * uint64(disk.Bsize), disk.Blocks * uint64(disk.Bsize)
-}
-
 // dataSizes returns the bytes of each file or folder in data_dir. For the store, it counts the used
 // parts of the files, and on PostgreSQL that includes all other data. Backups come and go, so they are
 // left out.
@@ -106,20 +98,20 @@ func (p *parts) dataSizes() map[string]int64 {
 
 // storeDisk measures the space of the node's data: its disk, or limits.store_mb if that leaves less. A
 // node cannot see the disk of a database.
-func (p *parts) storeDisk() (disk budget.Disk) {
+func (p *parts) storeDisk() (room budget.Disk) {
 	for _, size := range p.dataSizes() {
-		disk.Stored += size
+		room.Stored += size
 	}
 	if !p.sharing.onDatabase() {
-		free, size := p.dataDisk()
-		disk.Free, disk.Capacity = int64(free), int64(size)
-		disk.Backups = p.backupsBesideData()
+		free, size := disk.Space(p.config.DataDir)
+		room.Free, room.Capacity = int64(free), int64(size)
+		room.Backups = p.backupsBesideData()
 	}
-	if most := p.config.StoreCapacity(); most > 0 && (disk.Capacity == 0 || most-disk.Stored < disk.Free) {
-		disk.Free, disk.Capacity = most-disk.Stored, most
-		disk.Backups = budget.Backups{} // that setting does not count them
+	if most := p.config.StoreCapacity(); most > 0 && (room.Capacity == 0 || most-room.Stored < room.Free) {
+		room.Free, room.Capacity = most-room.Stored, most
+		room.Backups = budget.Backups{} // that setting does not count them
 	}
-	return disk
+	return room
 }
 
 // backupsBesideData describes the scheduled backups if they are on the disk of data_dir.

@@ -50,6 +50,7 @@ func connect(e environment) (*process, error) {
 	host, _ := os.Hostname()
 	dir, _ := filepath.Abs(c.DataDir)
 	p := &process{environment: e, name: host + ":" + dir, db: db, folder: folder, relay: relay}
+	p.backups = backup.NewDatabase(db)
 	p.lease = lease.NewKeeper(db, p, lease.Options{
 		Name: p.name, Lock: lockName(folder), Shared: sharedSettings(c, key), Now: c.Now,
 	})
@@ -68,21 +69,24 @@ func openDatabase(c settings.Effective, logger *slog.Logger) (*postgres.Server, 
 	if err != nil {
 		return nil, err
 	}
-	if err := checkDatabase(db, c.DataDir); err != nil {
+	if err := checkDatabase(db, c); err != nil {
 		db.Close()
 		return nil, err
 	}
 	return db, nil
 }
 
-func checkDatabase(db *postgres.Server, dataDir string) error {
+func checkDatabase(db *postgres.Server, c settings.Effective) error {
 	if err := db.Diagnose(); err != nil {
 		return err
 	}
 	if err := backup.CheckCurrent(db); err != nil {
 		return err
 	}
-	return backup.CheckCopied(db, dataDir)
+	if err := backup.CheckCopied(db, c.DataDir); err != nil {
+		return err
+	}
+	return c.CheckRestoredLog(backup.Marks{Server: db})
 }
 
 // lockFolder keeps a second process out of a data folder. The two would have the same name in the

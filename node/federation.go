@@ -5,8 +5,6 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"time"
 
 	"mirnode/api"
@@ -210,10 +208,7 @@ func (p *parts) addFederation(o *api.Options) error {
 }
 
 // restored reports whether the data comes from a backup, and the log has not been confirmed since.
-func (p *parts) restored() bool {
-	_, err := os.Stat(filepath.Join(p.config.DataDir, backup.RestoredFile))
-	return err == nil
-}
+func (p *parts) restored() bool { return p.marks().Has(backup.RestoredFile) }
 
 // reenterPause is the wait after a failed attempt to append records again.
 const reenterPause = 10 * time.Second
@@ -221,7 +216,7 @@ const reenterPause = 10 * time.Second
 // reenter appends records of an earlier log to the current one if peers cannot accept them there
 // yet, because a wrong clock gave them a time in the future.
 func (p *parts) reenter(ctx context.Context) error {
-	_ = os.Remove(filepath.Join(p.config.DataDir, backup.RestoredFile)) // the log is confirmed; there is seldom one
+	_ = p.marks().Remove(backup.RestoredFile) // the log is confirmed; there is seldom one
 	count, err := p.store.Reenter(ctx)
 	if count > 0 {
 		p.logger.Info("appended records to the current log that an earlier log has at a future time", "records", count)

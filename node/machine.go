@@ -6,6 +6,7 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
 	"mirnode/client"
+	"mirnode/internal/base/disk"
 	"mirnode/internal/base/pemfile"
 )
 
@@ -74,15 +75,14 @@ func (p *parts) checkKeyFile() error {
 func (p *parts) survey() client.Machine {
 	c := p.config
 	m := client.Machine{Resolvers: c.Discovery.Resolvers, BackupRecipients: c.Backup.Recipients}
-	m.ForeignLogs = p.foreignLogs
+	m.ForeignLogs, m.Accounts = p.foreignLogs, c.Accounts.URL != ""
 	m.StartAlone = c.Origin.StartAlone
 	m.ProxyWarning = c.ProxyWarning()
 	if !p.sharing.onDatabase() {
 		_ = p.checkPaths() // describeWrites reports the result, which `mir backup` needs to be current
-		m.Scrub = p.scrubbed.Load()
 		m.ReclaimableBytes = p.reclaimableBytes()
 	}
-	m.DiskFree, m.DiskBytes = p.dataDisk()
+	m.DiskFree, m.DiskBytes = disk.Space(p.config.DataDir)
 	m.Budgets, m.Witnesses = p.describeBudgets(), p.witnesses.status()
 	if p.certificates != nil {
 		m.CertificateStarts, m.CertificateEnds = p.certificates.Validity()
@@ -93,7 +93,7 @@ func (p *parts) survey() client.Machine {
 	if err := p.checkKeyFile(); err != nil {
 		m.KeyFileError = err.Error()
 	}
-	m.LastBackup = p.lastBackup()
+	m.LastBackup, m.Scrub = p.lastBackup(), p.scrubbed.Load()
 	if c.Backup.Dir != "" {
 		m.BackupEverySeconds = int64(c.Backup.Every.Seconds())
 	}

@@ -73,6 +73,7 @@ func (p *process) serveFollowerStatus(w http.ResponseWriter, r *http.Request) {
 	own, leader := newRecording(), newRecording()
 	p.serveAtOnce(own, r, (*api.API).Operator)
 	p.forward(leader, r, server.OperatorListener)
+	leader.takeBackupsOf(own)
 	ownStatus, status := own.status(), leader.status()
 	switch {
 	case ownStatus == nil || len(ownStatus.Problems) == 0:

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/serving/services/backup"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
 	"mirnode/store"
@@ -39,11 +40,12 @@ const (
 // lease. The package comment describes its states and its loops.
 type process struct {
 	environment
-	name   string // its host and data_dir
-	db     *postgres.Server
-	folder *flock.Flock // data_dir, locked
-	lease  *lease.Keeper
-	relay  *server.Relay
+	name    string // its host and data_dir
+	db      *postgres.Server
+	backups *backup.Database
+	folder  *flock.Flock // data_dir, locked
+	lease   *lease.Keeper
+	relay   *server.Relay
 
 	streams    context.Context // ends the streams that the process forwards
 	endStreams context.CancelFunc

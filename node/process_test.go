@@ -301,7 +301,7 @@ func TestOutagesOfTheDatabaseShow(t *testing.T) {
 	s.pg.Kill()
 	for i := range both {
 		s.await("mir_ready 0", func() bool { return strings.Contains(metrics(i), "\nmir_ready 0\n") })
-		if text := metrics(i); !strings.Contains(text, "\nmir_leader ") || strings.Contains(text, "mir_backup") {
+		if text := metrics(i); !strings.Contains(text, "\nmir_leader ") || !strings.Contains(text, "mir_backup") {
 			t.Error(text)
 		}
 	}

@@ -5,11 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -52,8 +49,10 @@ func (p *parts) openRevocations(ctx context.Context) (view.Part, error) {
 	if err != nil {
 		return view.Part{}, err
 	}
-	marker := filepath.Join(p.config.DataDir, backup.UnseenFile)
-	_, missing := os.Stat(marker)
+	unseen, replaced, err := p.readMarks()
+	if err != nil {
+		return view.Part{}, err
+	}
 	logger := p.logger.With("package", "restore")
 	if p.config.Inspect { // it is meant to be an older copy without the original's file
 		logger = slog.New(slog.DiscardHandler)
@@ -63,14 +62,16 @@ func (p *parts) openRevocations(ctx context.Context) (view.Part, error) {
 		Store: p.store, Path: path, Follower: p.sharing.follows(),
 		Folder: p.dataFolder(), Untouched: p.revoking.untouched,
 		Led: p.leader.hasStarted, CheckMark: p.sharing.checkMark,
-		Restored: missing == nil || p.revoking.knewEnd && !p.sharing.follows(),
-		Now:      p.now, Logger: logger,
+		Restored: unseen || p.revoking.knewEnd && !p.sharing.follows(), Replaced: replaced,
+		Now: p.now, Logger: logger,
 	})
 	if err != nil {
 		return view.Part{}, err
 	}
-	if err := os.Remove(marker); missing == nil && !errors.Is(err, fs.ErrNotExist) {
-		return view.Part{}, err
+	if unseen {
+		if err := errors.Join(p.marks().Remove(restore.ReplacedFile), p.marks().Remove(backup.UnseenFile)); err != nil {
+			return view.Part{}, err
+		}
 	}
 	return view.Part{
 		Jobs: []view.Job{{
@@ -79,6 +80,25 @@ func (p *parts) openRevocations(ctx context.Context) (view.Part, error) {
 		}},
 		Retire: p.stopJournal,
 	}, nil
+}
+
+// marks returns what `mir restore` has left beside the data.
+func (p *parts) marks() backup.Marks {
+	return backup.Marks{Dir: p.config.DataDir, Server: p.sharing.db}
+}
+
+// readMarks reports whether the journal has yet to record a restore, and returns the journal of the data that this
+// has replaced. Only the leader records it, and a follower waits for that.
+func (p *parts) readMarks() (unseen bool, replaced []byte, _ error) {
+	mark, err := p.marks().Read(backup.UnseenFile)
+	switch {
+	case mark == nil:
+		return false, nil, err
+	case p.sharing.follows():
+		return true, nil, fmt.Errorf("%w: the leader has not yet recorded its restore", kv.ErrUnavailable)
+	}
+	replaced, err = p.marks().Read(restore.ReplacedFile)
+	return true, replaced, err
 }
 
 // openReapplying repeats the journal's revocations, once the parts that hold the data are open.

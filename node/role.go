@@ -41,7 +41,7 @@ func (p *process) newRole(ctx context.Context, epoch int64) (_ *role, err error)
 	}
 	r := &role{epoch: epoch}
 	s := sharing{
-		db: p.db, epoch: epoch, process: p.name, lease: p.lease,
+		db: p.db, epoch: epoch, process: p.name, lease: p.lease, backups: p.backups,
 		signed: p.signed, continues: p.lease.SawLogOpen(continueWithin),
 	}
 	if s.follows() {

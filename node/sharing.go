@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/serving/view"
 	"mirnode/node/internal/lease"
 	"mirnode/protocol"
@@ -27,6 +28,7 @@ type sharing struct {
 	epoch   int64  // of the lease under which the parts lead; 0 for a follower
 	process string // the name of the process
 	lease   *lease.Keeper
+	backups *backup.Database // db, as their source
 
 	signed    translog.Checkpoint   // the newest that the process saw in earlier roles
 	continues bool                  // the process saw the log take entries within continueWithin

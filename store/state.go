@@ -79,9 +79,10 @@ func (t *transaction) putState(space, key string, value []byte) (refused, failed
 
 // State returns all keys and values of a space. It fails if one of them is damaged, unless the node can
 // find that value out again.
-func (s *Store) State(space string) (map[string][]byte, error) { return readState(s.db, space) }
+func (s *Store) State(space string) (map[string][]byte, error) { return StateIn(s.db, space) }
 
-func readState(db kv.DB, name string) (map[string][]byte, error) {
+// StateIn is [Store.State] for a log.db whose store need not be open.
+func StateIn(db kv.DB, name string) (map[string][]byte, error) {
 	var space logdb.Space
 	err := db.View(func(tx kv.Tx) error {
 		space = logdb.ReadSpace(tx, name)
@@ -102,6 +103,6 @@ func ReadState(dir, space string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	values, err := readState(db, space)
+	values, err := StateIn(db, space)
 	return values, errors.Join(err, db.Close())
 }

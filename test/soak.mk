@@ -47,6 +47,8 @@ soak-storage: deps test-program
 
 soak-kills: deps test-program
 	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills $(call sized,40,200) -suite
+	$(SOAK_TEST) -v -run ABackupUnderWrites ./node -backed-up $(call sized,100000,1000000)
+	$(SOAK_TEST) -v -run ABackupUnderWrites ./node -backed-up $(call sized,100000,1000000) -pooled
 
 # The test decides which writes reach the stores, so a real disk would add nothing but time.
 soak-restarts: deps test-program

@@ -2,6 +2,7 @@ package kv
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -40,37 +41,51 @@ const copyBytes = 4 << 20
 
 // Copy copies into an empty DB, or continues a copy of the same state.
 func Copy(ctx context.Context, from, to DB) error {
-	return from.View(func(source Tx) (err error) {
-		for _, path := range source.Paths() {
-			for more := true; more && err == nil; {
-				err = to.Update(func(tx Tx) error {
-					target, err := tx.CreateBucket(path...)
-					if err != nil {
-						return err
-					}
-					if more, err = copySome(bucketAt(source, path), target); err != nil {
-						return err
-					}
-					return ctx.Err()
-				})
-			}
-		}
-		return err
-	})
+	return from.View(func(source Tx) error { return CopyView(ctx, source, to) })
 }
 
-func copySome(from, to Bucket) (more bool, _ error) {
-	Ascending(to)
-	last, _ := to.Cursor().Last()
-	c := from.Cursor()
-	k, v := c.Seek(append(bytes.Clone(last), 0))
-	for size := 0; k != nil && size < copyBytes; k, v = c.Next() {
-		if size += len(k) + len(v); v == nil {
-			continue // bbolt lists a bucket so
-		}
-		if err := to.Put(k, v); err != nil {
-			return false, err
+// CopyView is Copy for the state of an open view.
+func CopyView(ctx context.Context, source Tx, to DB) error {
+	for _, path := range source.Paths() {
+		if err := copyBucket(ctx, bucketAt(source, path), to, path); err != nil {
+			return err
 		}
 	}
-	return k != nil, to.SetSequence(from.Sequence())
+	return nil
+}
+
+// copyBucket reads only between its writes, because a read that fails would end a write with a panic.
+func copyBucket(ctx context.Context, from Bucket, to DB, path [][]byte) error {
+	var last []byte
+	sequence := from.Sequence()
+	err := to.Update(func(tx Tx) error {
+		target, err := tx.CreateBucket(path...)
+		if err != nil {
+			return err
+		}
+		key, _ := target.Cursor().Last()
+		last = bytes.Clone(key)
+		return target.SetSequence(sequence)
+	})
+	cursor := from.Cursor()
+	for k, v := cursor.Seek(append(last, 0)); k != nil && err == nil; {
+		var pairs [][2][]byte
+		for size := 0; k != nil && size < copyBytes; k, v = cursor.Next() {
+			if size += len(k) + len(v); v != nil { // bbolt lists a bucket without a value
+				pairs = append(pairs, [2][]byte{k, v})
+			}
+		}
+		err = to.Update(func(tx Tx) error { return cmp.Or(ctx.Err(), putAll(bucketAt(tx, path), pairs)) })
+	}
+	return cmp.Or(err, ctx.Err())
+}
+
+func putAll(b Bucket, ascending [][2][]byte) error {
+	Ascending(b)
+	for _, pair := range ascending {
+		if err := b.Put(pair[0], pair[1]); err != nil {
+			return err
+		}
+	}
+	return nil
 }

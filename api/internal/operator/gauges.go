@@ -199,7 +199,7 @@ func (a *API) machineMetrics() []prometheus.Collector {
 	}
 	all = append(all, a.coverageMetrics()...)
 	if a.machine().Database {
-		return append(all, gauge("mir_leader", "1 in the process that leads a node on a database.",
+		all = append(all, gauge("mir_leader", "1 in the process that leads a node on a database.",
 			func() float64 { return boolValue(a.machine().Leads) }))
 	}
 	scrub := func() *client.Scrub { return cmp.Or(a.machine().Scrub, &client.Scrub{}) }

@@ -60,10 +60,10 @@ func (a *API) table() []route {
 	}
 	routes = append(routes, a.withholdingRoutes()...)
 	if a.BackupSecrets != nil {
-		routes = append(routes, route{pattern: "GET /admin/backup/secrets", handle: a.adminBackupSecrets})
+		routes = append(routes, route{pattern: "GET /admin/backup/secrets", handle: a.adminBackupSecrets, local: true})
 	}
 	if a.Backup != nil {
-		routes = append(routes, route{pattern: "GET /admin/backup", handle: a.adminBackup})
+		routes = append(routes, route{pattern: "GET /admin/backup", handle: a.adminBackup, local: true})
 	}
 	routes = append(routes, a.blockRoutes()...)
 	if a.AcknowledgeRestore != nil {

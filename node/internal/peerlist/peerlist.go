@@ -83,13 +83,7 @@ func (l *List) Read(journal *restore.Journal) (altered []Change) {
 		return nil
 	}
 	l.version = version
-	stored := make(map[string]bool)
-	for _, state := range journal.All(restore.Peer) {
-		var c Change
-		if json.Unmarshal([]byte(state), &c) == nil { // otherwise it has been undone
-			stored[c.Domain] = c.Named
-		}
-	}
+	stored := decode(journal.All(restore.Peer))
 	before := *l.stored.Swap(&stored)
 	mentioned := maps.Clone(before)
 	maps.Copy(mentioned, stored)
@@ -99,6 +93,24 @@ func (l *List) Read(journal *restore.Journal) (altered []Change) {
 		}
 	}
 	return altered
+}
+
+func decode(states restore.States) map[string]bool {
+	stored := make(map[string]bool)
+	for _, state := range states {
+		var c Change
+		if json.Unmarshal([]byte(state), &c) == nil { // otherwise it has been undone
+			stored[c.Domain] = c.Named
+		}
+	}
+	return stored
+}
+
+// Named returns the domains that the settings and the journal's entries of the kind [restore.Peer] name together.
+func Named(settings []string, states restore.States) []string {
+	l := List{settings: settings}
+	l.stored.Store(new(decode(states)))
+	return l.Domains()
 }
 
 // Store makes a change permanent. It reports false, and stores nothing, if that is left to the

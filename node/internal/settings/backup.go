@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -14,7 +13,9 @@ import (
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/format/recovery"
+	"mirnode/internal/serving/moderation/restore"
 	"mirnode/internal/serving/services/backup"
+	"mirnode/node/internal/peerlist"
 )
 
 // Backup has the settings of scheduled backups.
@@ -57,7 +58,7 @@ func (c *Config) Expect() backup.Expect {
 	return backup.Expect{Origin: c.effective().LogOrigin(), KeyPath: c.nodeKeyPath()}
 }
 
-// CheckRestored refuses to continue a restored log if nothing can tell where it ended.
+// CheckRestored refuses a data folder that a copy or a restore has left unfit for a start.
 func (c Effective) CheckRestored() error {
 	if c.Store.URL != "" {
 		return nil
@@ -68,10 +69,25 @@ func (c Effective) CheckRestored() error {
 	if backup.Interrupted(c.DataDir) {
 		return errors.New("a restore was interrupted: run `mir restore` again")
 	}
-	log, _ := os.ReadFile(filepath.Join(c.DataDir, backup.RestoredFile))
+	return c.CheckRestoredLog(backup.Marks{Dir: c.DataDir})
+}
+
+// CheckRestoredLog refuses to continue a restored log if nothing can tell where it ended. On a database, the file of
+// origin.signed_file cannot, because another process may have signed more.
+func (c Effective) CheckRestoredLog(marks backup.Marks) error {
+	log, err := marks.Read(backup.RestoredFile)
 	continuesLog := c.Domain != "" && !c.Inspect && string(log) == c.LogOrigin().String()
-	if !continuesLog || c.HasSigned() || c.Origin.StartAlone || len(c.Peers.Domains)+len(c.Peers.Addresses) > 0 {
-		return nil
+	knowsEnd := marks.Server == nil && c.HasSigned()
+	if !continuesLog || knowsEnd || c.Origin.StartAlone || len(c.Peers.Addresses) > 0 {
+		return err
+	}
+	revocations, err := c.RevocationsFile()
+	if err != nil {
+		return err
+	}
+	changes, err := marks.Revocations(restore.Peer, revocations)
+	if err != nil || len(peerlist.Named(c.Peers.Domains, changes)) > 0 {
+		return err
 	}
 	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. If the node had "+
 		"peers, name them in peers.domains, so that they return those records. Otherwise the records are lost. Set "+

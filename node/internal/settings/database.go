@@ -43,8 +43,6 @@ func (c *Config) checkDatabase() error {
 		return errors.New("store.url needs domain, node_key and accounts.key_file, with the same keys for all processes")
 	case host == "" || net.ParseIP(host).IsUnspecified():
 		return errors.New("store.listen: write an address that the other processes reach, as in 10.0.0.5:7947")
-	case c.Backup.Dir != "":
-		return fmt.Errorf("backup.dir: %w", ErrInDatabase)
 	}
 	if _, err := masterkey.Read(c.Accounts.KeyFile, false); err != nil {
 		return fmt.Errorf("accounts.key_file: %w. If the node has run before, put its master key there, because a new "+

@@ -22,7 +22,7 @@ func (c Effective) SetApart() error {
 	if c.Store.URL == "" {
 		if _, err := os.Stat(filepath.Join(c.DataDir, backup.RestoredFile)); err != nil {
 			return fmt.Errorf("--inspect found no restored backup in %s: set --data-dir to the folder that "+
-				"`mir restore` has filled (%w)", c.DataDir, err)
+				"`mir restore` has filled, or --store-url to a restored database (%w)", c.DataDir, err)
 		}
 	}
 	c.Origin.SignedFile = filepath.Join(c.DataDir, "inspection.signed")

@@ -1,6 +1,6 @@
 // Package postgres is the engine of package kv for PostgreSQL 15 or later. One table has the ordered keys of all of a
-// node's DBs; no rule of the store is written in SQL. It uses row locks, and neither advisory locks nor LISTEN, so that
-// YugabyteDB can run it too. docs/design has the reasons.
+// node's DBs; no rule of the store is written in SQL. Writers use row locks, and neither advisory locks nor LISTEN,
+// so that YugabyteDB can run it too. docs/design has the reasons.
 package postgres
 
 import (
@@ -62,6 +62,8 @@ type Options struct {
 	// SameLog reports whether the holder of a lease signs the same log as the caller. If it is set,
 	// Open fails when it finds that log in another schema on the user's default search path.
 	SameLog func(Holder) bool
+	// Existing makes Open fail with ErrNoSchema instead of creating the node's tables.
+	Existing bool
 	// Logger is told of the optional changes to the schema that have failed. It may be nil.
 	Logger *slog.Logger
 }

@@ -49,6 +49,11 @@ func (s *Server) migrate(config *pgx.ConnConfig, o Options) error {
 	if err := s.configure(ctx, conn); err != nil {
 		return unavailable(err)
 	}
+	if o.Existing {
+		if err := requireTables(ctx, conn); err != nil {
+			return err
+		}
+	}
 	// Of processes that create the schema at once, all but one fail at first.
 	for range 2 {
 		var created bool
@@ -72,6 +77,18 @@ func (s *Server) migrate(config *pgx.ConnConfig, o Options) error {
 		return unavailable(errNoStandby)
 	}
 	return fmt.Errorf("preparing the schema: %w", err)
+}
+
+// ErrNoSchema means that a database does not have a node's tables.
+var ErrNoSchema = errors.New("the database does not have the node's tables")
+
+func requireTables(ctx context.Context, conn *pgx.Conn) error {
+	var missing bool
+	err := conn.QueryRow(ctx, "SELECT to_regclass('version') IS NULL").Scan(&missing)
+	if err == nil && missing {
+		return ErrNoSchema
+	}
+	return unavailable(err)
 }
 
 // setReplicaIdentity lets the tables without a primary key be updated while they are published for

@@ -89,6 +89,8 @@ func (t *tx) read(spans []*span) {
 	t.ask(func(batch *pgx.Batch) { queueRead(batch, spans) })
 }
 
+const beginView = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
+
 // ask makes a round trip within the transaction.
 func (t *tx) ask(queue func(*pgx.Batch)) {
 	var batch pgx.Batch
@@ -96,7 +98,7 @@ func (t *tx) ask(queue func(*pgx.Batch)) {
 		conn, err := t.db.acquire(t.db.views)
 		t.must(err)
 		t.conn = conn
-		batch.Queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
+		batch.Queue(beginView)
 	}
 	t.queueWrites(&batch)
 	if queue(&batch); t.conn == nil {

@@ -170,7 +170,7 @@ lose_the_machine() {
 	LATER=$(claim 2 shop.pem | mir claim submit --json | tee later.json | grep -o 'claim_[0-9a-f]*')
 	soon mir claim get "$LATER" --node https://peer.example
 	says 'lacks an entry that a receipt proves' mir restore "$BACKUP" --dry-run --receipt later.json
-	says 'Stop it first' mir restore "$BACKUP"
+	says 'would replace its data' mir restore "$BACKUP"
 	systemctl kill -s KILL mirnode
 	dpkg --purge mirnode
 	userdel mirnode

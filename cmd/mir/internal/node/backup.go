@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 	"mirnode/internal/serving/services/backup"
 	"mirnode/node"
 	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
 )
 
 // NewBackupCommand returns `mir backup`.
@@ -84,7 +86,7 @@ type runningNode struct {
 	overTCP bool
 }
 
-// backupWriter asks the running node, or else reads its files, and running is then nil. It completes the
+// backupWriter asks the running node, or else reads its data, and running is then nil. It completes the
 // folder by the node's settings. The function that it returns sets findings to the damage in the data.
 func backupWriter(
 	cmd *cobra.Command, folder *backup.Folder, findings *[]string,
@@ -97,11 +99,12 @@ func backupWriter(
 	operator, status, _, err := askStatus(cmd)
 	if err != nil {
 		config, wrong := loadConfig(cmd)
+		if config.Store.URL != "" && !cli.NamesOperator(cmd) {
+			complete(config.Domain, config.Backup.Recipients)
+			return func(w io.Writer) error { return backUpDatabase(cmd, &config, w, findings) }, nil, wrong
+		}
 		if cli.NamesOperator(cmd) || wrong == nil && !cli.Exists(config.DataDir) {
 			return nil, nil, err
-		}
-		if config.Store.URL != "" {
-			return nil, nil, node.ErrInDatabase
 		}
 		_, err = os.Stat(filepath.Join(config.DataDir, backup.LogFile))
 		if wrong == nil && errors.Is(err, os.ErrNotExist) {
@@ -109,7 +112,7 @@ func backupWriter(
 				"A node creates its data when it first starts. If this node has run before, check data_dir.")
 		}
 		complete(config.Domain, config.Backup.Recipients)
-		return func(w io.Writer) error { return backUpStopped(cmd, &config, w, findings) }, nil, wrong
+		return func(w io.Writer) error { return backUp(cmd, config.BackupSource(), config.Expect(), w, findings) }, nil, wrong
 	}
 	if config, err := loadConfig(cmd); err == nil && !cli.NamesOperator(cmd) && len(config.Backup.Recipients) > 0 {
 		complete("", config.Backup.Recipients) // the node may not have read them yet
@@ -133,8 +136,28 @@ func backupWriter(
 	}, running, err
 }
 
-func backUpStopped(cmd *cobra.Command, config *node.Config, w io.Writer, findings *[]string) error {
-	view, err := config.BackupSource().View(cmd.Context(), config.Expect())
+// backUpDatabase reads the database itself, which is safe whether or not other processes run.
+func backUpDatabase(cmd *cobra.Command, config *node.Config, w io.Writer, findings *[]string) error {
+	server, err := postgres.Open(config.Store.URL, postgres.Options{
+		Synchronous: config.Store.Synchronous, NeverPromoted: postgres.SplitNames(config.Store.NeverPromoted),
+		Existing: true,
+	})
+	if errors.Is(err, kv.ErrUnavailable) {
+		return cli.Unreachable(fmt.Errorf("store.url: %w", err))
+	} else if err != nil {
+		return fmt.Errorf("store.url: %w", err)
+	}
+	defer server.Close()
+	source := config.BackupSource()
+	source.Database = backup.NewDatabase(server)
+	if !cli.Exists(source.Dir) { // no process has run on this machine
+		source.Dir = os.TempDir()
+	}
+	return backUp(cmd, source, config.Expect(), w, findings)
+}
+
+func backUp(cmd *cobra.Command, source backup.Source, want backup.Expect, w io.Writer, findings *[]string) error {
+	view, err := source.View(cmd.Context(), want)
 	if err != nil {
 		return err
 	}

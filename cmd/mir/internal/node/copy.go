@@ -11,7 +11,7 @@ import (
 	"mirnode/node"
 )
 
-// forInspection makes the node a copy for inspection. Only flags can choose its folder and its
+// forInspection makes the node a copy for inspection. Only flags can choose its folder, its database and its
 // listeners, because those in the settings belong to the original.
 func forInspection(cmd *cobra.Command, c *node.Config) error {
 	if !cmd.Flags().Changed("data-dir") {
@@ -19,6 +19,9 @@ func forInspection(cmd *cobra.Command, c *node.Config) error {
 			"Restore a backup into another folder first: MIR_DATA_DIR=FOLDER mir restore BACKUP")
 	}
 	c.Inspect = true
+	if !cmd.Flags().Changed("store-url") {
+		c.Store.URL = ""
+	}
 	if !cmd.Flags().Changed("listen") {
 		c.Listen = "127.0.0.1:0"
 	}

@@ -75,7 +75,7 @@ func updateRecovery(settings string, c *node.Config, create bool) (written bool,
 	if err != nil || bytes.Equal(current.Encode(), old.Encode()) {
 		return written, err
 	}
-	return written || c.Store.URL != "", atomicfile.ReplaceFile(path, current.Encode(), 0o600)
+	return written || c.Store.URL != "" && c.Backup.Dir == "", atomicfile.ReplaceFile(path, current.Encode(), 0o600)
 }
 
 // startRecovery writes a recovery file with a new key. No backup may be encrypted for that key earlier.
@@ -147,7 +147,9 @@ func checkRecovery(settings string, c *node.Config, status *client.Status) (stat
 		current, err = collectRecovery(settings, c, kept.Key)
 	}
 	report := func(name, message, remedy string) { problems.Add(status, problems.New(name, message, remedy)) }
-	switch m := &status.Machine; {
+	m := &status.Machine
+	onlyCopy := m.Database && m.BackupEverySeconds == 0 // the database's own backups have no settings
+	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return "only the owner of " + path + " can check it"
 	case errors.Is(err, fs.ErrNotExist): // other missing files are no error
@@ -155,11 +157,11 @@ func checkRecovery(settings string, c *node.Config, status *client.Status) (stat
 	case err != nil:
 		report(problems.RecoveryFile, "the recovery file cannot be checked: "+err.Error(),
 			"If it is damaged, put your copy back.")
-	case m.Database && !bytes.Equal(current.Encode(), kept.Encode()):
+	case onlyCopy && !bytes.Equal(current.Encode(), kept.Encode()):
 		report(problems.RecoveryFile, "the recovery file is out of date",
 			"If a key or a setting has changed by mistake, put it back. Otherwise run `mir setup`, and copy "+path+
 				" again. Keep your earlier copy, because it may be the only one of a key that was replaced.")
-	case m.Database:
+	case onlyCopy:
 		return path + " is up to date"
 	case !slices.Contains(m.BackupRecipients, kept.Key.Recipient().String()):
 		report(problems.RecoveryFile, "the recovery file cannot decrypt the node's backups",

@@ -19,7 +19,6 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/format/recovery"
 	"mirnode/internal/serving/logs/owner"
-	"mirnode/internal/serving/moderation/restore"
 	"mirnode/internal/serving/services/backup"
 	"mirnode/protocol"
 )
@@ -33,7 +32,10 @@ func NewRestoreCommand() *cobra.Command {
 			"on the node's receipts. It then replaces the node's data, and keeps the previous files. The exit\n" +
 			"code is 1 if the backup fails a check. Damaged records are reported, and peers return them later.\n" +
 			"Given a folder, it restores this node's newest backup there. Given -, it reads standard input.\n" +
-			"If the node's key or the master key is missing, the command takes it from an encrypted backup.",
+			"If the node's key or the master key is missing, the command takes it from an encrypted backup.\n" +
+			"A node on PostgreSQL needs --to. The restore then retires the database in store.url, if it can reach it.",
+		Example: "  mir restore /var/backups/mirnode\n" +
+			"  mir restore /var/backups/mirnode --to 'postgres://mir@db.example/restored?sslmode=verify-full'",
 		Args: cobra.ExactArgs(1),
 		RunE: runRestore,
 	}
@@ -44,6 +46,8 @@ func NewRestoreCommand() *cobra.Command {
 	cmd.Flags().Bool("dry-run", false, "only check the backup, in a temporary folder; the node can keep running")
 	cmd.Flags().String(flagPrintKey, "",
 		"restore nothing, and print a secret key of an encrypted backup instead: node or master")
+	cmd.Flags().String("to", "",
+		"the URL of an empty database to restore into, or data_dir to move a node from PostgreSQL to files")
 	cmd.MarkFlagsMutuallyExclusive(flagPrintKey, "dry-run")
 	addCheckFlags(cmd)
 	return cmd
@@ -91,7 +95,7 @@ func runRestore(cmd *cobra.Command, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	dir, want, err := asOwner(cmd)
+	want, err := expectAsOwner(cmd, &config)
 	if err != nil {
 		return err
 	}
@@ -100,23 +104,7 @@ func runRestore(cmd *cobra.Command, args []string) (err error) {
 	if cli.Flag(cmd, "dry-run") == "true" {
 		return rehearse(cmd, archive, want, func(dir string) []string { return lackingKeys(secrets, &config, dir) })
 	}
-	folder := restore.Folder(dir)
-	untouched := folder.Untouched()
-	report, replaced, err := backup.Restore(cmd.Context(), archive, dir, want)
-	if err = printReport(cmd, "restored into "+dir, report, ofAnotherNode(err)); replaced != "" {
-		cli.Note(cmd, "The previous data is in %s. It may have the only copy of the records, accounts and private "+
-			"events that came after the backup, so keep it even if the node works.", replaced)
-	}
-	if err != nil {
-		return err
-	}
-	putKeysBack(cmd, keys, &config)
-	if replaced != "" {
-		if err := folder.Salvage(restore.Folder(replaced), untouched); err != nil {
-			cli.Note(cmd, "warning: the revocations in the replaced data could not be kept: %v", err)
-		}
-	}
-	return noteReview(cmd, folder, replaced == "")
+	return (&restoration{cmd: cmd, config: &config, archive: archive, want: want, keys: keys}).run()
 }
 
 // rehearse checks a backup in a temporary folder. lacking names the keys that the backup in that folder lacks.

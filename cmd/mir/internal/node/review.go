@@ -11,19 +11,22 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/serving/moderation/restore"
 	"mirnode/internal/serving/rules/problems"
+	"mirnode/node"
 )
 
-// noteReview tells the operator after `mir restore` how to start the node, what the node will repeat,
-// and what it will not. fresh is set if the restore has replaced no data.
-func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
-	config, err := loadConfig(cmd)
-	if err != nil {
-		return err
-	}
-	inspect := "mir node --inspect --data-dir " + cli.ShellQuote(string(folder))
+// inspectCommand returns the command that serves the restored copy in a folder.
+func inspectCommand(cmd *cobra.Command, dir string) string {
+	inspect := "mir node --inspect --data-dir " + cli.ShellQuote(dir)
 	if settings := cli.ConfigFile(cmd); settings != "" {
 		inspect += " --config " + cli.ShellQuote(settings)
 	}
+	return inspect
+}
+
+// noteFolderReview is noteReview for a node on files, whose restore may be a rehearsal. fresh is set if the restore
+// has replaced no data.
+func noteFolderReview(cmd *cobra.Command, config *node.Config, fresh bool) error {
+	inspect := inspectCommand(cmd, config.DataDir)
 	if isLocked(config.Origin.SignedFile) {
 		cli.Note(cmd, "The node is still running on its own data. To look at this copy, run: %s", inspect)
 		cli.Note(cmd, "To replace the node's data instead, stop the node and restore the backup again. That undoes "+
@@ -33,20 +36,27 @@ func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
 	if config.Domain != "" && fresh {
 		cli.Note(cmd, "If this is only a rehearsal, skip the advice below and run: %s", inspect)
 	}
+	file, err := config.RevocationsFile()
+	if err != nil {
+		return err
+	}
+	review, err := restore.Folder(config.DataDir).Forecast(file)
+	if err == nil {
+		noteReview(cmd, config, review, file)
+	}
+	return err
+}
+
+// noteReview tells the operator after `mir restore` how to start the node, what the node will repeat,
+// and what it will not. file is the path of the file of revocations.
+func noteReview(cmd *cobra.Command, config *node.Config, review restore.Review, file string) {
 	cli.Note(cmd, "Any peers will return the public records that came after the backup. A node without peers loses "+
 		"them, and needs origin.epoch set to one more than the highest number that it has used. Read the list "+
 		"below before you start the node.")
 	if cli.ConfigFile(cmd) == "" {
 		cli.Note(cmd, "The variable for origin.epoch is MIR_ORIGIN_EPOCH.")
 	}
-	file, err := config.RevocationsFile()
-	if err != nil {
-		return err
-	}
-	review, err := folder.Forecast(file)
 	switch {
-	case err != nil:
-		return err
 	case !review.Incomplete:
 		cli.Note(cmd, "When it starts, the node ends all sessions and repeats the revocations, deletions and erasures "+
 			"that it recorded until it stopped at %s. Leave %s in place, and review what else changed after the "+
@@ -63,10 +73,10 @@ func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
 		cli.Note(cmd, "warning: the node ends all sessions and repeats the revocations in %s, but it can show that they "+
 			"are complete only up to %s. You must review these:", file, problems.InUTC(review.Until))
 	}
-	for _, line := range problems.Review(review.Incomplete) {
+	has := problems.Features{Issuers: config.Domain != "", Accounts: config.Accounts.URL != ""}
+	for _, line := range problems.Review(review.Incomplete, has) {
 		cli.Note(cmd, "%s", cli.Suggested(cmd, line))
 	}
-	return nil
 }
 
 func newAcknowledgeCommand() *cobra.Command {

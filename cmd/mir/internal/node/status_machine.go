@@ -13,24 +13,24 @@ import (
 // ago returns how long before the node's present time something happened.
 func (s *screen) ago(t time.Time) string { return amount.Duration(s.Node.Time.Sub(t)) + " ago" }
 
-// storage shows in at most two lines where the data is.
+// storage shows where the data is, and when it was last backed up.
 func (s *screen) storage() {
 	m := s.Machine
 	stored := amount.Bytes(s.Store.LogBytes + s.Store.IndexBytes)
 	if m.Database {
-		s.Addf("database", "PostgreSQL has %s; back it up with its own tools", stored)
+		s.Addf("database", "PostgreSQL has %s", stored)
 		label := "leader"
 		if !m.Leads {
 			label = "follower"
 		}
 		s.Addf(label, "%s, whose status this is", m.Process)
-		return
+	} else {
+		room := "data_dir cannot be measured"
+		if m.DiskBytes > 0 {
+			room = amount.Bytes(m.DiskFree) + " free of " + amount.Bytes(m.DiskBytes)
+		}
+		s.Addf("disk", "%s; the store has %s", room, stored)
 	}
-	room := "data_dir cannot be measured"
-	if m.DiskBytes > 0 {
-		room = amount.Bytes(m.DiskFree) + " free of " + amount.Bytes(m.DiskBytes)
-	}
-	s.Addf("disk", "%s; the store has %s", room, stored)
 	switch {
 	case s.isMirror(): // it can fetch everything again
 	case m.LastBackup.IsZero():

@@ -180,7 +180,7 @@ func addCheckFlags(cmd *cobra.Command) {
 	cli.AddConfigFlag(cmd)
 }
 
-// asOwner reads the settings and the receipts, and goes on as the node's user.
+// asOwner reads the settings of a node on files, and calls expectAsOwner.
 func asOwner(cmd *cobra.Command) (dataDir string, want backup.Expect, _ error) {
 	config, err := loadConfig(cmd)
 	if err != nil {
@@ -189,27 +189,33 @@ func asOwner(cmd *cobra.Command) (dataDir string, want backup.Expect, _ error) {
 	if config.Store.URL != "" {
 		return "", want, node.ErrInDatabase
 	}
-	want = config.Expect()
+	want, err = expectAsOwner(cmd, &config)
+	return config.DataDir, want, err
+}
+
+// expectAsOwner reads the receipts, and goes on as the node's user.
+func expectAsOwner(cmd *cobra.Command, config *node.Config) (backup.Expect, error) {
+	want := config.Expect()
 	files, _ := cmd.Flags().GetStringArray("receipt") // not every command has it
 	for _, file := range files {
 		text, err := cli.ReadText(cmd, file, 1<<20)
 		if err != nil {
-			return "", want, err
+			return want, err
 		}
 		if answer := (struct{ Receipt string }{}); json.Unmarshal(text, &answer) == nil {
 			text = []byte(answer.Receipt)
 		}
 		receipt, err := translog.ParseReceipt(translog.ReceiptText(text))
 		if err != nil {
-			return "", want, fmt.Errorf("--receipt %s: %w", file, err)
+			return want, fmt.Errorf("--receipt %s: %w", file, err)
 		}
 		want.Receipts = append(want.Receipts, receipt)
 	}
 	if err := makeFolders(serviceOf(cli.ConfigFile(cmd)), config.DataDir); err != nil {
-		return "", want, err
+		return want, err
 	}
-	_, err = becomeOwner("", config.DataDir)
-	return config.DataDir, want, err
+	_, err := becomeOwner("", config.DataDir)
+	return want, err
 }
 
 func storeFailure(err error) error {

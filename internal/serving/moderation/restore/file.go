@@ -49,7 +49,14 @@ func (f *file) read() entries {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		f.unreadable = err
 	}
-	found, torn := entries{}, false
+	found, torn := f.parse(text)
+	f.appendable = err == nil && !torn && !f.damaged
+	return found
+}
+
+// parse returns the entries in the file's text, and reports whether its last line is torn.
+func (f *file) parse(text []byte) (found entries, torn bool) {
+	found = entries{}
 	for line := range bytes.Lines(text) {
 		f.lines++
 		line, whole := bytes.CutSuffix(line, []byte("\n"))
@@ -64,8 +71,7 @@ func (f *file) read() entries {
 			found.add(e)
 		}
 	}
-	f.appendable = err == nil && !torn && !f.damaged
-	return found
+	return found, torn
 }
 
 func checksum(value []byte) string { return fmt.Sprintf("%08x", crc32.Checksum(value, castagnoli)) }

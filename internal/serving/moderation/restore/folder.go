@@ -2,23 +2,24 @@ package restore
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 
 	"mirnode/internal/base/atomicfile"
 	"mirnode/store"
+	"mirnode/store/kv"
 )
 
 // Names in the data folder.
 const (
-	sealFile     = "stopped"
-	replacedFile = "replaced.revocations"
-	storeFolder  = "store"
+	sealFile    = "stopped"
+	storeFolder = "store"
 )
+
+// ReplacedFile is in the data folder after a restore, with the journal of the data that it replaced.
+const ReplacedFile = "replaced.revocations"
 
 // Folder is the data folder of a node on files. The empty Folder stands for a database.
 type Folder string
@@ -61,25 +62,16 @@ func (f Folder) stored() (entries, error) {
 	return decode(values), err
 }
 
-// replaced returns the entries that Salvage kept.
+// replaced returns the entries that Salvage or Inherit kept.
 func (f Folder) replaced() entries {
-	if f == "" {
-		return nil
-	}
-	salvaged := file{path: f.path(replacedFile)}
-	if found := salvaged.read(); !salvaged.damaged {
-		return found
-	}
-	return nil
+	text, _ := os.ReadFile(f.path(ReplacedFile)) // there are none after an error
+	return parseReplaced(text)
 }
 
-// forgetReplaced removes what Salvage kept.
-func (f Folder) forgetReplaced() error {
-	if f == "" {
-		return nil
-	}
-	if err := os.Remove(f.path(replacedFile)); !errors.Is(err, fs.ErrNotExist) {
-		return err
+func parseReplaced(text []byte) entries {
+	var salvaged file
+	if found, _ := salvaged.parse(text); !salvaged.damaged {
+		return found
 	}
 	return nil
 }
@@ -92,12 +84,41 @@ func (f Folder) Salvage(old Folder, untouched bool) error {
 	earlier := f.replaced() // of a restore after which the node has not started
 	if unreadable == nil && found.newest() > earlier.newest() {
 		if !untouched {
-			found.add(entry{Key: gapKey, State: found.gap(found.lastMark())[gapKey], Stamp: found.newest() + 1})
+			found.addGap(found.newest() + 1)
 		}
 		found.merge(earlier)
-		return atomicfile.Write(f.path(replacedFile), 0o600, func(w io.Writer) error { return writeLines(w, found) })
+		return f.keepReplaced(found)
 	}
 	return nil
+}
+
+// Inherit is Salvage for a node that ran elsewhere, on this log.db. untouched means that nothing has changed it since.
+// If old is nil or cannot be read, the next Open finds a gap: the node may have had other processes, so no file of
+// revocations can show that it is complete.
+func (f Folder) Inherit(old kv.DB, untouched bool) error {
+	restored, err := f.stored()
+	if err != nil {
+		return err
+	}
+	found := entries{}
+	if old != nil {
+		values, unreadable := store.StateIn(old, entrySpace)
+		found = decode(values)
+		untouched = untouched && unreadable == nil
+	}
+	if !untouched || found.newest() < restored.newest() {
+		found.addGap(max(found.newest(), restored.newest()) + 1)
+	}
+	return f.keepReplaced(found)
+}
+
+// addGap notes that revocations after the last mark may be missing.
+func (all entries) addGap(stamp int64) {
+	all.add(entry{Key: gapKey, State: all.gap(all.lastMark())[gapKey], Stamp: stamp})
+}
+
+func (f Folder) keepReplaced(found entries) error {
+	return atomicfile.Write(f.path(ReplacedFile), 0o600, func(w io.Writer) error { return writeLines(w, found) })
 }
 
 // Forecast returns what the next [Open] will conclude about the restored data in the folder, given
@@ -108,4 +129,14 @@ func (f Folder) Forecast(path string) (Review, error) {
 	e := evidence{stored: stored, kept: outside.read(), replaced: f.replaced()}
 	e.current = outside.current(e.kept)
 	return e.review(e.merged()), err
+}
+
+// Expected returns the states of a kind that the next [Open] will find, and changes nothing. log is the node's
+// log.db, replaced is the content of [ReplacedFile], and path is that of the journal's file. The errors are those
+// of reading log.
+func Expected(kind Kind, log kv.DB, replaced []byte, path string) (States, error) {
+	values, err := store.StateIn(log, entrySpace)
+	outside := file{path: path}
+	e := evidence{stored: decode(values), kept: outside.read(), replaced: parseReplaced(replaced)}
+	return e.merged().states(kind), err
 }

@@ -47,6 +47,8 @@ type Options struct {
 	Untouched bool
 	// Restored means that the caller already knows that the data is an older copy.
 	Restored bool
+	// Replaced is the content of [ReplacedFile], or nil. The caller removes that file after Open.
+	Replaced []byte
 	// Follower is set in a process that does not lead. It only keeps its file, and returns entries
 	// that the store has lost.
 	Follower bool
@@ -90,8 +92,7 @@ type Journal struct {
 }
 
 // Open merges the file with the store's copy, and records a restore if it finds one. A file that
-// cannot be used is not an error: see [Journal.Fault]. The errors are those of the store and of
-// the data folder.
+// cannot be used is not an error: see [Journal.Fault]. The errors are those of the store.
 func Open(ctx context.Context, o Options) (*Journal, error) {
 	o.Limit = max(100, cmp.Or(o.Limit, DefaultLimit))
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
@@ -106,7 +107,7 @@ func Open(ctx context.Context, o Options) (*Journal, error) {
 	}
 	j.mark(ctx)
 	renew()
-	return j, o.Folder.forgetReplaced()
+	return j, nil
 }
 
 // State returns the latest recorded state of a thing, or "" if there is none.
@@ -139,8 +140,12 @@ func (j *Journal) All(kind Kind) States {
 	}
 	j.mu.RLock()
 	defer j.mu.RUnlock()
-	states := make(States, j.counts[kind])
-	for key, e := range j.entries {
+	return j.entries.states(kind)
+}
+
+func (all entries) states(kind Kind) States {
+	states := States{}
+	for key, e := range all {
 		if key.Kind == kind {
 			states[key] = e.State
 		}

@@ -198,7 +198,11 @@ func (m *machine) restoreAsCommand(putBack func()) {
 	putBack()
 	m.must(m.options.Folder.Salvage(restore.Folder(replaced), untouched))
 	m.options.Restored = true
+	kept := filepath.Join(m.data, restore.ReplacedFile)
+	m.options.Replaced, _ = os.ReadFile(kept)
 	m.start()
+	m.options.Replaced = nil
+	m.must(os.RemoveAll(kept))
 }
 
 func TestAJournalKnowsNothingOfTheTimeBeforeItBegan(t *testing.T) {

@@ -49,7 +49,7 @@ func (j *Journal) sync(ctx context.Context, starting bool) error {
 	kept := j.file.read()
 	known := evidence{stored: stored, kept: kept, untouched: j.o.Untouched, watched: !starting && !j.o.Follower}
 	if starting {
-		known.replaced = j.o.Folder.replaced()
+		known.replaced = parseReplaced(j.o.Replaced)
 	}
 	all := known.merged()
 	all.merge(j.entries)

@@ -105,7 +105,6 @@ func (f *finder) backups() {
 	every := time.Duration(m.BackupEverySeconds) * time.Second
 	overdue := m.LastBackup.Add(2 * every)
 	switch {
-	case m.Database:
 	case strings.HasPrefix(m.BackupError, recovery.ErrIncomplete.Error()):
 		f.add(BackupFailed, "the last scheduled backup is incomplete: "+m.BackupError,
 			"Correct that file, or put it back. The node then makes a complete backup within 15 minutes.")

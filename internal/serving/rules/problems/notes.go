@@ -99,9 +99,13 @@ func (n *noter) choices() {
 	default:
 		n.tell("this node needs a second, independent peer", risk+n.morePeers())
 	}
+	lacksBackup := m.BackupEverySeconds == 0 && n.Node.Time.Sub(m.LastBackup) > 7*day
 	switch {
-	case m.Database, n.isMirror(): // a mirror can fetch everything again
-	case m.BackupEverySeconds == 0 && n.Node.Time.Sub(m.LastBackup) > 7*day:
+	case n.isMirror(): // it can fetch everything again
+	case lacksBackup && m.Database:
+		n.tell("this process has made no backup in the last week",
+			"Unless another process or the database's own tools make backups, set backup.dir, or run: mir backup DIR")
+	case lacksBackup:
 		n.tell("there has been no backup in the last week", "Set backup.dir, or run: mir backup DIR")
 	case m.BackupEverySeconds > 0 && len(m.BackupRecipients) == 0:
 		n.tell("the scheduled backups are not encrypted",

@@ -14,37 +14,62 @@ const acknowledgeRemedy = "When you have finished, run: mir admin acknowledge-re
 // maxLostLines is how many lost records of each kind get a line.
 const maxLostLines = 20
 
+// Features says what a node has, so that the review after a restore leaves out the rest.
+type Features struct {
+	Issuers  bool // it has a domain, and so a log, peers and issuers
+	Accounts bool // people can log in
+}
+
+// reviewItem is a line of the review, and the features without which it does not apply.
+type reviewItem struct {
+	needs Features
+	text  string
+}
+
+var anyNode, withIssuers, withAccounts = Features{}, Features{Issuers: true}, Features{Accounts: true}
+
 // notJournalled lists what the node cannot repeat after any restore.
-var notJournalled = []string{
-	"Plans that you ended or changed: mir admin issuer list",
-	"Peers that you blocked or unblocked: mir admin peer block DOMAIN, or mir admin peer unblock DOMAIN",
-	"Organisations whose owners all joined after the backup. The node's log names those with a new owner.",
-	"Accounts, passkeys, API keys, event keys and webhooks that were created later are gone. Tell their owners.",
-	"Revocations of assertions and denials that no peer returns must be signed again. `mir status` names them.",
+var notJournalled = []reviewItem{
+	{withIssuers, "Plans that you ended or changed: mir admin issuer list"},
+	{withIssuers, "Peers that you blocked or unblocked: mir admin peer block DOMAIN, or mir admin peer unblock DOMAIN"},
+	{withAccounts, "Organisations whose owners all joined after the backup. The node's log names those with a new " +
+		"owner."},
+	{withAccounts, "Accounts and passkeys that were created later are gone. Tell their owners."},
+	{withIssuers, "API keys, event keys and webhooks that were created later are gone. Tell their owners."},
+	{withIssuers, "Revocations of assertions and denials that no peer returns must be signed again. `mir status` " +
+		"names them."},
 }
 
 // journalled lists what the node repeats by itself if it has its file of revocations.
-var journalled = []string{
-	"Choices of private events. Ask the shops before you start the node, or at once if it is running. A shop that " +
-		"chose them after the backup must send nothing until it has run `mir issuer events start --private` again, " +
-		"or its events become permanently public.",
-	"API keys that were revoked or rotated: mir admin issuer show ID",
-	"Accounts that were deleted: mir admin account list",
-	"Invitations that were withdrawn: mir admin account invitations",
-	"Members who were removed or demoted, deleted organisations and moved issuers. Ask the owners.",
-	"Removed passkeys, unlinked subjects, removed webhooks and withdrawn event keys. Ask their owners.",
-	"Unless peers return them: erased claims, suspended issuers and revoked signing keys.",
-	"Unless peers return them: revoked assertions, and denials. Ask the issuers to sign them again.",
+var journalled = []reviewItem{
+	{withIssuers, "Choices of private events. Ask the shops before you start the node, or at once if it is running. " +
+		"A shop that chose them after the backup must send nothing until it has run " +
+		"`mir issuer events start --private` again, or its events become permanently public."},
+	{withIssuers, "API keys that were revoked or rotated: mir admin issuer show ID"},
+	{withAccounts, "Accounts that were deleted: mir admin account list"},
+	{withAccounts, "Invitations that were withdrawn: mir admin account invitations"},
+	{withAccounts, "Members who were removed or demoted, deleted organisations and moved issuers. Ask the owners."},
+	{withAccounts, "Removed passkeys and unlinked subjects. Ask their owners."},
+	{withIssuers, "Removed webhooks and withdrawn event keys. Ask their owners."},
+	{anyNode, "Unless peers return them: erased claims."},
+	{withIssuers, "Unless peers return them: suspended issuers and revoked signing keys."},
+	{withIssuers, "Unless peers return them: revoked assertions, and denials. Ask the issuers to sign them again."},
 }
 
 // Review returns the lines that tell the operator what to review after a restore. incomplete means that the node
 // may not know of all revocations since the backup.
-func Review(incomplete bool) []string {
+func Review(incomplete bool, has Features) []string {
 	items := notJournalled
 	if incomplete {
 		items = slices.Concat(journalled, notJournalled)
 	}
-	return append(bulleted(items), acknowledgeRemedy)
+	var texts []string
+	for _, item := range items {
+		if (has.Issuers || !item.needs.Issuers) && (has.Accounts || !item.needs.Accounts) {
+			texts = append(texts, item.text)
+		}
+	}
+	return append(bulleted(texts), acknowledgeRemedy)
 }
 
 func bulleted(items []string) (lines []string) {
@@ -85,7 +110,8 @@ func (f *finder) restore() {
 	if !r.Since.IsZero() {
 		since = InUTC(r.Since)
 	}
-	steps := append([]string{"Review what changed after " + since + ":"}, Review(r.Incomplete)...)
+	has := Features{Issuers: f.Node.Domain != nil, Accounts: f.Machine.Accounts}
+	steps := append([]string{"Review what changed after " + since + ":"}, Review(r.Incomplete, has)...)
 	f.add(RestoreUnreviewed, message, steps...)
 	f.lost()
 }

@@ -1,4 +1,4 @@
-// Package backup copies a node's data folder while the node runs, checks copies, and puts them back.
+// Package backup copies a node's data folder or database while the node runs, checks copies, and puts them back.
 //
 // A backup is a tar archive, compressed by Zstandard and perhaps encrypted by age, so the usual tools open it. It has
 // the files under their names in the data folder, and at its end SHA256SUMS. index.db is left out, since it follows
@@ -49,6 +49,8 @@ type Source struct {
 	Open    map[string]kv.DB   // by name: the databases that this process has open. Others are read from Dir
 	KeyPath string             // of the node's key; "" leaves it out
 	Key     ed25519.PrivateKey // is used in place of the file at KeyPath, unless it is nil
+	// Database has the data, unless it is nil. Dir then only holds scratch files, and Open must be empty.
+	Database *Database
 }
 
 // Write checks and writes a backup of the moment at which it is called. Writers of the databases go on meanwhile.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"mirnode/internal/base/atomicfile"
@@ -28,14 +29,23 @@ type place struct {
 	open   map[string]kv.DB
 	// commits are those of the database before anything was read. A folder's files are locked instead.
 	commits []byte
+
+	// These describe the place that a [Move] leaves. untouched means that nothing has changed its data since the node
+	// last ran there.
+	hasData, untouched bool
 }
 
+// IsURL reports whether a place is a database, and not a folder.
+func IsURL(where string) bool { return strings.ContainsAny(where, ":=@") && !exists(where) }
+
 func (p *place) connect(where string, o CopyOptions) (err error) {
-	if p.open = map[string]kv.DB{}; !strings.ContainsAny(where, ":=@") || exists(where) {
+	if p.open = map[string]kv.DB{}; !IsURL(where) {
 		p.dir = where
 		return nil
 	}
-	options := postgres.Options{Synchronous: o.Synchronous, NeverPromoted: postgres.SplitNames(o.NeverPromoted)}
+	options := postgres.Options{
+		Synchronous: o.Synchronous, NeverPromoted: postgres.SplitNames(o.NeverPromoted), Existing: o.existing,
+	}
 	if p.server, err = postgres.Open(where, options); err != nil {
 		return err
 	}
@@ -55,7 +65,7 @@ func (p *place) db(name string, create bool) (db kv.DB, err error) {
 	case p.open[name] != nil:
 		db = p.open[name]
 	case p.server != nil:
-		db = p.server.DB(strings.TrimSuffix(filepath.Base(name), ".db"), 0)
+		db = p.server.DB(dbName(name), 0)
 	case !create && !exists(file):
 		return nil, nil
 	default:
@@ -65,12 +75,30 @@ func (p *place) db(name string, create bool) (db kv.DB, err error) {
 		if err != nil {
 			return nil, err
 		}
+		if create {
+			p.giveToOwner(name)
+		}
 	}
 	p.open[name] = db
 	if first, err := firstBucket(db); err != nil || first == nil && !create {
 		return nil, err
 	}
 	return db, nil
+}
+
+// giveToOwner gives a file, and the folder that it is in, to the owner of the data folder. Only root can, and
+// anybody else's files need no other owner. The node reports a file that it cannot open.
+func (p *place) giveToOwner(name string) {
+	root, err := os.OpenRoot(p.dir)
+	if err != nil {
+		return
+	}
+	defer root.Close() //nolint:errcheck // it is only read
+	if info, err := root.Stat("."); err == nil {
+		owner := info.Sys().(*syscall.Stat_t)
+		_ = root.Lchown(filepath.Dir(name), int(owner.Uid), int(owner.Gid))
+		_ = root.Lchown(name, int(owner.Uid), int(owner.Gid))
+	}
 }
 
 func firstBucket(db kv.DB) (name []byte, err error) {
@@ -117,7 +145,10 @@ func notCurrent(mark []byte, err error) error {
 	case mark == nil:
 		return err
 	case string(mark) == moved:
-		return fmt.Errorf("%w: `mir store copy` has moved it away. Use the target of that copy instead", ErrNotCurrent)
+		return fmt.Errorf("%w: `mir store copy` or `mir restore` has moved it away. Use that command's target instead",
+			ErrNotCurrent)
+	case string(mark) == restoring:
+		return fmt.Errorf("%w: `mir restore` has not finished writing it. Run that command again", ErrNotCurrent)
 	}
 	return fmt.Errorf("%w: `mir store copy` has not finished writing it. Run that command again", ErrNotCurrent)
 }
@@ -129,7 +160,10 @@ func CheckFolder(dir string) error {
 	}
 	folder := place{dir: dir, open: map[string]kv.DB{}}
 	defer folder.close()
-	mark, _ := folder.mark()
+	mark, err := folder.mark()
+	if err != nil && !errors.Is(err, kv.ErrLocked) {
+		return err
+	}
 	return notCurrent(append([]byte{}, mark...), nil) // also if it is empty, or a running copy has locked it
 }
 
@@ -144,11 +178,15 @@ func CheckCopied(server *postgres.Server, dir string) error {
 		return nil
 	}
 	first, err := firstBucket(server.DB("log", 0))
-	if first == nil && err == nil {
-		return errors.New(
-			"the database is empty, but data_dir has a log: move the log to the database with `mir store copy`")
+	switch {
+	case first != nil || err != nil:
+		return err
+	case exists(filepath.Join(dir, RestoredFile)):
+		return errors.New("the database is empty, but data_dir has a restored backup: restore that into the " +
+			"database with `mir restore --to`, or remove store.url")
 	}
-	return err
+	return errors.New(
+		"the database is empty, but data_dir has a log: move the log to the database with `mir store copy`")
 }
 
 // CopyOptions are the operator's word for what Copy cannot find out.
@@ -161,6 +199,8 @@ type CopyOptions struct {
 	Again bool
 	// Expect names the node whose data [AcceptLoss] may open, or is nil for any. Copy does not use it.
 	Expect *Expect
+
+	existing bool // see [postgres.Options]
 }
 
 // ErrMoved means that the source was copied to another place before, where its log may have gone on.
@@ -233,7 +273,7 @@ func (p *place) checkSource() (wasMoved bool, _ error) {
 		return false, errors.New("it is the unfinished target of a copy: are --from and --to swapped?")
 	case p.server == nil && Interrupted(p.dir):
 		return false, errors.New("a restore was interrupted: run `mir restore` again")
-	case p.server == nil && exists(filepath.Join(p.dir, RestoredFile)):
+	case Marks{p.dir, p.server}.Has(RestoredFile):
 		return false, errors.New("it was restored, and may lack the end of its log: run the node until it is ready")
 	default:
 		return mark != nil, nil

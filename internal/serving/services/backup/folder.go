@@ -80,7 +80,9 @@ func (f Folder) Prune(now time.Time, keep int) (err error) {
 		}
 	}
 	for _, path := range paths {
-		err = errors.Join(err, os.Remove(path))
+		if failed := os.Remove(path); !errors.Is(failed, os.ErrNotExist) { // processes may share the folder
+			err = errors.Join(err, failed)
+		}
 	}
 	return err
 }

@@ -101,13 +101,6 @@ func exists(path string) bool {
 // Both are in the data folder, which may be a mount point, and all that its user can write.
 const stagingDir, swappingFile = ".restore", "restore-unfinished"
 
-// RestoredFile is in the data folder. It names a log that was restored, until the node has confirmed where that ends.
-const RestoredFile = "restored"
-
-// UnseenFile is in the data folder from a restore until the node has recorded that restore in its
-// journal of revocations.
-const UnseenFile = "restore-unseen"
-
 // Interrupted reports whether a data folder is half restored. No node may start from it.
 func Interrupted(dir string) bool { return exists(filepath.Join(dir, swappingFile)) }
 
@@ -147,6 +140,7 @@ func swap(dir, staging, replaced string) error {
 	if exists(filepath.Join(staging, KeyFile)) {
 		names = append(names, KeyFile)
 	}
+	names = append(names, copyFile) // its mark is about the data that is replaced
 	names = append(names, damage.KeptFiles(dir)...)
 	if err := errors.Join(os.Mkdir(replaced, 0o700), atomicfile.WriteFile(mark, nil, 0o600)); err != nil {
 		return err

@@ -32,7 +32,7 @@ type View struct {
 // nothing. The error is kv.ErrLocked if another process has the databases open.
 func (s Source) View(ctx context.Context, want Expect) (*View, error) {
 	v := &View{source: s, files: make(map[string]kv.Snapshot)}
-	if err := v.open(); err != nil {
+	if err := v.open(ctx); err != nil {
 		v.Close()
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (s Source) View(ctx context.Context, want Expect) (*View, error) {
 	return v, nil
 }
 
-func (v *View) open() error {
+func (v *View) open(ctx context.Context) (err error) {
 	if v.source.KeyPath != "" {
 		key, err := v.source.readKey()
 		if err != nil {
@@ -51,8 +51,14 @@ func (v *View) open() error {
 		}
 		v.files[KeyFile] = bytes.NewReader(key)
 	}
+	open := v.source.Open
+	if v.source.Database != nil {
+		if open, err = v.copyDatabase(ctx); err != nil {
+			return err
+		}
+	}
 	for _, name := range databases {
-		if err := sortOut(&v.Damage.Files, name, v.openDatabase(name)); err != nil {
+		if err := sortOut(&v.Damage.Files, name, v.openDatabase(name, open[name])); err != nil {
 			return err
 		}
 	}
@@ -66,8 +72,11 @@ func (s Source) readKey() ([]byte, error) {
 	return os.ReadFile(s.KeyPath)
 }
 
-func (v *View) openDatabase(name string) error {
-	db := v.source.Open[name]
+// openDatabase begins a view of db. If that is nil, it opens the file in the source's folder.
+func (v *View) openDatabase(name string, db kv.DB) error {
+	if db == nil && v.source.Database != nil { // the folder may still have files from before the move
+		return nil
+	}
 	if db == nil {
 		bolt, err := openIfThere(v.source.Dir, name)
 		if bolt == nil {

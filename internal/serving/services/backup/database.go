@@ -1,0 +1,87 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"mirnode/internal/base/amount"
+	"mirnode/internal/base/disk"
+	"mirnode/store/kv"
+	"mirnode/store/kv/postgres"
+)
+
+// ErrNoData means that a database has no node's data.
+var ErrNoData = errors.New("the database has no data to back up: check store.url")
+
+// Database is PostgreSQL as the source of backups. A [View] of it is a copy in scratch files, so it holds no
+// snapshot while it is checked and written. Only one view is open at a time, which bounds the disk that they use.
+type Database struct {
+	server *postgres.Server
+	turn   chan struct{} // has a value while a view is open
+}
+
+// NewDatabase returns the source for a server, which the caller closes.
+func NewDatabase(server *postgres.Server) *Database {
+	return &Database{server: server, turn: make(chan struct{}, 1)}
+}
+
+// dbName returns what a database calls the DB of a file.
+func dbName(file string) string { return strings.TrimSuffix(filepath.Base(file), ".db") }
+
+// copyDatabase copies one moment of the source's database into scratch files, and returns them by their names. A DB
+// without data gets none.
+func (v *View) copyDatabase(ctx context.Context) (map[string]kv.DB, error) {
+	d := v.source.Database
+	select {
+	case d.turn <- struct{}{}:
+		v.release = append(v.release, func() { <-d.turn })
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if err := CheckCurrent(d.server); err != nil {
+		return nil, err
+	}
+	var names []string
+	files, copies := map[string]string{}, map[string]kv.DB{}
+	for _, file := range databases {
+		names, files[dbName(file)] = append(names, dbName(file)), file
+	}
+	err := d.server.Snapshot(ctx, names, func(name string, view kv.Tx) error {
+		if view.Paths() == nil {
+			return nil
+		}
+		scratch, err := kv.OpenScratch(v.source.Dir, files[name])
+		if err != nil {
+			return fmt.Errorf("a backup of a database needs a temporary file: %w", err)
+		}
+		v.release = append(v.release, func() { _ = scratch.Close() }) // nothing is kept
+		copies[files[name]] = scratch
+		return kv.CopyView(ctx, view, sparing{scratch, v.source.Dir})
+	})
+	if err == nil && copies[LogFile] == nil {
+		return nil, ErrNoData
+	}
+	return copies, err
+}
+
+// spareBytes is the free space that scratch files leave to the node's other files, and to a database on the same
+// disk. On a small disk, they leave a quarter.
+const spareBytes = 256 << 20
+
+// sparing is a DB that takes no more writes once the disk of a folder is almost full.
+type sparing struct {
+	kv.DB
+	dir string
+}
+
+// Update implements [kv.DB].
+func (s sparing) Update(write func(kv.Tx) error) error {
+	if free, size := disk.Space(s.dir); free < min(spareBytes, size/4) {
+		return fmt.Errorf("the disk of %s has no room for a temporary copy of the database: only %s is left",
+			s.dir, amount.Bytes(free))
+	}
+	return s.DB.Update(write)
+}
