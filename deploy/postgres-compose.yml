@@ -6,6 +6,9 @@
 #
 # Add NETWORK=production to join the real network. Run the operator's commands in either container,
 # as in `docker compose -f postgres-compose.yml exec one /mir status`.
+#
+# Each process writes a daily backup to /data/backups in its volume. Copy those to another machine, and
+# add RECIPIENTS with a public key from age-keygen, so that they are encrypted and contain the keys.
 x-node: &node
   build: .. # each service gets its own tag, because parallel builds of one tag can collide
   read_only: true
@@ -21,6 +24,8 @@ x-node: &node
     MIR_OPERATOR_LISTEN: 127.0.0.1:8081 # inside the container, where the commands look for it
     MIR_DATA_DIR: /data/node
     MIR_ORIGIN_SIGNED_FILE: /data/signed
+    MIR_BACKUP_DIR: /data/backups
+    MIR_BACKUP_RECIPIENTS: ${RECIPIENTS:-}
     MIR_NODE_KEY: /keys/node.pem
     MIR_ACCOUNTS_KEY_FILE: /keys/master
     MIR_STORE_URL: postgres:///postgres?host=/socket&user=postgres

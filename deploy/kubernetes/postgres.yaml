@@ -1,4 +1,7 @@
 # Two pods on PostgreSQL, without lasting disks. They need common.yaml, and MIR_STORE_URL in the Secret.
+# They keep no backups themselves, so make one every day:
+#
+#   kubectl exec deployment/mirnode -- /mir backup - --recipient age1… > backup.age
 apiVersion: apps/v1
 kind: Deployment
 metadata:

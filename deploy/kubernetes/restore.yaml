@@ -1,5 +1,6 @@
 # Restores a backup from standard input into the volume of files.yaml, while the node is stopped.
-# docs/guides/run-in-containers.md has the steps.
+# docs/guides/run-in-containers.md has the steps. For postgres.yaml, add --to and the URL of an empty
+# database to the arguments, and use the volumes and mounts of that file.
 apiVersion: v1
 kind: Pod
 metadata:
