@@ -159,10 +159,13 @@ func (p *parts) openBackups(context.Context) (view.Part, error) {
 		p.accountsKey, _ = masterkey.Read(path, false) // each backup reports a file that it cannot read
 	}
 	c := p.config.Backup
-	folder := p.scheduledBackups()
 	pause := min(backupSoon, c.Every)
 	var waited time.Duration
 	step := func(ctx context.Context) (_ time.Duration, err error) {
+		folder := p.scheduledBackups()
+		if review := p.revoking.journal.Review(); review != nil && review.Since.IsZero() {
+			folder = marked(folder, markRebuilt)
+		}
 		switch {
 		case p.store.Ready() == nil:
 			pause, err = min(backupUsually, c.Every), p.backUpIfDue(ctx, folder)
@@ -186,6 +189,7 @@ const (
 	markDamaged    = "-damaged"    // it lacks a record
 	markIncomplete = "-incomplete" // it has all records, but lacks settings or secrets
 	markWaiting    = "-waiting"    // no peer has confirmed that it has the end of the log
+	markRebuilt    = "-rebuilt"    // the node has lost its data, and has only what its peers have returned
 )
 
 // keptDamaged is how many scheduled backups with damage are kept.
@@ -291,6 +295,7 @@ func pruneAfterWhole(whole backup.Folder, now time.Time, keep int) error {
 		whole.Prune(now, keep),
 		incomplete.Prune(now, max(0, keep-newer)),
 		marked(whole, markDamaged).Prune(now, 0),
+		marked(whole, markRebuilt).Prune(now, 0),
 		marked(whole, markWaiting).Prune(now, 0),
 		marked(whole, markWaiting+markDamaged).Prune(now, 0),
 		marked(whole, markWaiting+markIncomplete).Prune(now, 0),

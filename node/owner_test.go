@@ -105,7 +105,7 @@ func TestAFolderOffersOnlyTheBackupsOfThisDomain(t *testing.T) {
 	const newest = "peer.test-20200105T000000.000Z.tar.zst"
 	for _, name := range []string{
 		"node.test-20200101T000000.000Z.tar.zst", own, "node.test-b.test-20200103T000000.000Z.tar.zst",
-		"other.node.test-20200104T000000.000Z.tar.zst", newest,
+		"other.node.test-20200104T000000.000Z.tar.zst", newest, "node.test-scheduled-rebuilt-20200104T000000.000Z.tar.zst",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
 			t.Fatal(err)

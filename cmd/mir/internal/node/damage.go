@@ -18,6 +18,9 @@ const damagedMark = "-damaged"
 // incompleteMark does the same for a backup that has all records, but lacks settings or secrets.
 const incompleteMark = "-incomplete"
 
+// rebuiltMark is in the name of a backup of a node that has started with empty data, and has asked its peers.
+const rebuiltMark = "-rebuilt"
+
 // markBackup renames a backup of the given series, so that nobody takes it for a whole one, and
 // returns its new path.
 func markBackup(path, series, mark string) (string, error) {

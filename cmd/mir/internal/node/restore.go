@@ -142,7 +142,7 @@ func ofAnotherNode(err error) error {
 
 // backupName matches the name of a backup, whose time sorts as text.
 var backupName = lazyregexp.New(`^(?P<domain>[^.].*?)(?:-scheduled|-waiting|` + damagedMark + `|` + incompleteMark +
-	`)*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
+	`|` + rebuiltMark + `)*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
 
 // incompleteName matches the name of a backup that lacks settings or secrets.
 var incompleteName = lazyregexp.New(incompleteMark + `-\d{8}T`)
@@ -174,6 +174,9 @@ func chooseBackup(cmd *cobra.Command, path string, given *recovery.Recovery) (st
 		case domain != "" && owner != domain:
 		case made > future:
 			cli.Note(cmd, "warning: %s is dated in the future, and is skipped.", entry.Name())
+		case strings.Contains(entry.Name()[len(owner):], rebuiltMark):
+			cli.Note(cmd, "warning: %s is skipped, because the node had lost its accounts, API keys and private events "+
+				"before that backup. To restore it anyway, name the file.", entry.Name())
 		case made > newestTime:
 			newest, newestTime = filepath.Join(path, entry.Name()), made
 		}

@@ -112,6 +112,10 @@ func (f *finder) restore() {
 	}
 	has := Features{Issuers: f.Node.Domain != nil, Accounts: f.Machine.Accounts}
 	steps := append([]string{"Review what changed after " + since + ":"}, Review(r.Incomplete, has)...)
+	if r.Since.IsZero() {
+		steps = slices.Insert(steps, 0, "If the node has started with empty data, stop it and restore a backup. "+
+			"Peers return no accounts, API keys or private events.")
+	}
 	f.add(RestoreUnreviewed, message, steps...)
 	f.lost()
 }
