@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -244,4 +245,13 @@ func TestAnOldDatabaseThatTakesNoWritesHoldsUpNoRestore(t *testing.T) {
 	r.sh.says(r.succeeds("restore", r.archive, "--to", r.pg.URL("restored")), "it was not retired")
 	r.config.Store.URL = r.pg.URL("restored")
 	r.wantNothingBack(r.onNewDisk)
+}
+
+func TestARestoreSaysWhenItCannotRetireTheOldData(t *testing.T) {
+	r := newRestoreStory(t)
+	restored := r.pg.URL("restored")
+	r.config.Store.URL = strings.Replace(r.config.Store.URL, "user=mir", "user=mistyped", 1)
+	r.sh.says(r.fails("restore", r.archive, "--to", restored), "may still be running", "Correct the user")
+	r.config.Store.URL = restored
+	r.sh.says(r.succeeds("restore", r.archive, "--to", restored), "nothing was retired", "fork the log")
 }

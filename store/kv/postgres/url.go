@@ -159,5 +159,15 @@ func advised(err error) error {
 	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown {
 		text += "; name the database's certificate authority with sslrootcert=FILE"
 	}
-	return errors.New(text)
+	return reworded{text, err}
 }
+
+// reworded is an error with another text.
+type reworded struct {
+	text  string
+	cause error
+}
+
+func (r reworded) Error() string { return r.text }
+
+func (r reworded) Unwrap() error { return r.cause }

@@ -132,7 +132,7 @@ func backupWriter(
 		if _, status, _, err := askStatus(cmd); err == nil && status.Machine.Scrub != nil {
 			*findings = status.Machine.Scrub.Damage
 		}
-		return errors.Join(err, body.Close())
+		return cmp.Or(err, body.Close())
 	}, running, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -128,7 +129,12 @@ func (r *restoration) move(to string) error {
 			"accounts and private events that came after the backup, so keep it even if the node works.")
 	case moved.Unreached != nil:
 		cli.Note(r.cmd, "warning: the old database cannot be reached or written, so it was not retired. Make sure "+
-			"that no process runs on it again, because that would fork the log. The error was: %v", moved.Unreached)
+			"that no process runs on it again, because that would fork the log. The error was: %s",
+			strings.ReplaceAll(moved.Unreached.Error(), "\n", " ")) // it has a line for each host
+	default:
+		cli.Note(r.cmd, "warning: the settings name no old data, so nothing was retired. If the node has run on another "+
+			"database or folder that still exists, make sure that no process runs there again, because that would "+
+			"fork the log.")
 	}
 	cli.Note(r.cmd, "%s", next)
 	noteReview(r.cmd, c, moved.Review, revocations)
@@ -163,7 +169,11 @@ func (r *restoration) explain(err error) error {
 			r.rehearsalHint()+"\nTo replace the data, "+stop)
 	case errors.Is(err, backup.ErrReplaced):
 		return cli.Rejected(cli.WithHint(err.Error(),
-			"Put the place where the node ran last into the settings, so that the restore can retire it."))
+			"Put the place where the node ran last into the settings, so that the restore can retire it. If you have "+
+				"deleted that place, put the new one there."))
+	case errors.Is(err, backup.ErrOldRefuses):
+		return cli.WithHint(err.Error(),
+			"Correct the user or the password in store.url. If you have deleted the old data, put the new place there.")
 	case errors.Is(err, postgres.ErrURL), errors.Is(err, kv.ErrUnavailable), errors.Is(err, context.Canceled):
 		return copyFailure(err)
 	}

@@ -17,7 +17,9 @@ func (s *screen) ago(t time.Time) string { return amount.Duration(s.Node.Time.Su
 func (s *screen) storage() {
 	m := s.Machine
 	stored := amount.Bytes(s.Store.LogBytes + s.Store.IndexBytes)
+	whose := ""
 	if m.Database {
+		whose = ", at the process that you asked"
 		s.Addf("database", "PostgreSQL has %s", stored)
 		label := "leader"
 		if !m.Leads {
@@ -34,9 +36,9 @@ func (s *screen) storage() {
 	switch {
 	case s.isMirror(): // it can fetch everything again
 	case m.LastBackup.IsZero():
-		s.Add("backup", "none yet")
+		s.Add("backup", "none yet"+whose)
 	default:
-		s.Add("backup", s.ago(m.LastBackup))
+		s.Add("backup", s.ago(m.LastBackup)+whose)
 	}
 }
 

@@ -109,9 +109,12 @@ func (f *finder) backups() {
 		f.add(BackupFailed, "the last scheduled backup is incomplete: "+m.BackupError,
 			"Correct that file, or put it back. The node then makes a complete backup within 15 minutes.")
 	case m.BackupError != "":
-		f.add(BackupFailed, "the scheduled backup failed: "+m.BackupError,
-			"Unless the data is damaged, check the folder in backup.dir. If its disk is full, lower backup.keep "+
-				"or free some space. It needs room for at least two backups.",
+		folders := "Unless the data is damaged, check the folder in backup.dir. If its disk is full, lower backup.keep " +
+			"or free some space. It needs room for at least two backups."
+		if m.Database {
+			folders += " A backup also needs temporary space in data_dir: /manual/reference/backups#on-postgresql"
+		}
+		f.add(BackupFailed, "the scheduled backup failed: "+m.BackupError, folders,
 			"The node tries again within 15 minutes. Until it succeeds, run: mir backup DIR")
 	case every > 0 && f.Node.Time.After(overdue):
 		f.note(trouble{since: overdue, Problem: New(BackupOverdue,

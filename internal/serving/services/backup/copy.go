@@ -145,8 +145,7 @@ func notCurrent(mark []byte, err error) error {
 	case mark == nil:
 		return err
 	case string(mark) == moved:
-		return fmt.Errorf("%w: `mir store copy` or `mir restore` has moved it away. Use that command's target instead",
-			ErrNotCurrent)
+		return fmt.Errorf("%w: a copy or a restore has moved it away. Use that command's target instead", ErrNotCurrent)
 	case string(mark) == restoring:
 		return fmt.Errorf("%w: `mir restore` has not finished writing it. Run that command again", ErrNotCurrent)
 	}
@@ -322,7 +321,7 @@ func (p *place) occupied(mark []byte) error {
 	const refused = "the target has %s, which will not be overwritten: %s"
 	switch {
 	case mark == nil:
-		return fmt.Errorf(refused, "other data", other)
+		return fmt.Errorf(refused, "other data, or the result of an earlier copy or restore", other)
 	case string(mark) == moved:
 		return fmt.Errorf(refused, "data that an earlier copy moved away", other+", or "+remove)
 	}

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"mirnode/internal/base/amount"
 	"mirnode/internal/base/disk"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
@@ -80,8 +79,8 @@ type sparing struct {
 // Update implements [kv.DB].
 func (s sparing) Update(write func(kv.Tx) error) error {
 	if free, size := disk.Space(s.dir); free < min(spareBytes, size/4) {
-		return fmt.Errorf("the disk of %s has no room for a temporary copy of the database: only %s is left",
-			s.dir, amount.Bytes(free))
+		return fmt.Errorf("the disk of data_dir, %s, has no room for a temporary copy of the database: free as much "+
+			"space as the database takes, or enlarge the disk", s.dir)
 	}
 	return s.DB.Update(write)
 }

@@ -22,6 +22,9 @@ const restoring = "restoring"
 // ErrReplaced means that the node's old data was retired before, so its successor may be running.
 var ErrReplaced = errors.New("an earlier restore or copy has moved the node away from this data")
 
+// ErrOldRefuses means that the old database is running, so the node may be too, but does not let the restore look.
+var ErrOldRefuses = errors.New("the old database refuses the log-in, so the node may still be running on it")
+
 // Move describes a restore that moves a node to another place. At least one of the two is a database.
 type Move struct {
 	// From is where the node ran, and To is where it will run. Each is the URL of a database, or DataDir.
@@ -50,7 +53,7 @@ type Moved struct {
 // Restore checks a backup, and puts it into an empty database or a data folder. If the old place can be reached, the
 // restored data inherits its revocations and the end of its log, and it is retired. After an interruption, no node
 // starts from a database that was being filled, and the call can be repeated. Errors: kv.ErrLocked if a node runs
-// on either place, ErrReplaced, and those of [Restore].
+// on either place, ErrReplaced, ErrOldRefuses, and those of [Restore].
 func (m Move) Restore(ctx context.Context, archive io.Reader, want Expect) (done Moved, err error) {
 	var from, to place
 	defer from.close()
@@ -143,6 +146,8 @@ func (p *place) openOld(where string, o CopyOptions) (unreached, _ error) {
 		return nil, nil
 	case errors.Is(err, kv.ErrLocked), errors.Is(err, ErrReplaced), !IsURL(where):
 		return nil, err
+	case postgres.IsLogInRefused(err):
+		return nil, fmt.Errorf("%w: %w", ErrOldRefuses, err)
 	}
 	return err, nil
 }
