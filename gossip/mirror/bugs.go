@@ -120,6 +120,11 @@ func aroundBugs[T any](m *Mirror, list []T, keyOf func(T) bugKey, work func([]T)
 		return 0, nil
 	}
 	resolved, err := contain.Value(nil, func() (int, error) { return work(list) })
+	if err == nil {
+		for _, record := range list {
+			m.forgetBug(keyOf(record))
+		}
+	}
 	if !contain.IsBug(err) {
 		return resolved, err
 	}

@@ -197,6 +197,7 @@ func TestABugLeavesOneWaitingRecordAsItIs(t *testing.T) {
 			if done := reader.retry(); done != 1 {
 				t.Errorf("without the bug, %d records were resolved, want 1", done)
 			}
+			reader.wantBugsIn()
 		})
 	}
 }
