@@ -10,9 +10,12 @@ import (
 
 	"filippo.io/age"
 
+	"mirnode/client"
+	"mirnode/internal/serving/rules/problems"
 	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/internal/testkit/traces"
+	"mirnode/protocol"
 	"mirnode/store/kv/postgres"
 )
 
@@ -106,7 +109,7 @@ func TestEveryProcessMakesItsOwnBackups(t *testing.T) {
 	d.await("the follower reports its folder", func() bool {
 		return strings.Contains(status(1), "the scheduled backup failed")
 	})
-	d.await("the leader has a backup", func() bool { return !strings.Contains(status(0), "none yet") })
+	d.await("the leader has a backup", func() bool { return strings.Contains(status(0), "ago, at the process") })
 	d.sh.says(status(1), "none yet")
 	d.sh.says(status(0), "!backup failed")
 
@@ -164,15 +167,33 @@ func (f writerFunc) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// damage overwrites a part of a claim's signature in the database.
+func (d *onDatabase) damage(c *protocol.Claim) {
+	d.pg.Exec(fmt.Sprintf(`UPDATE mirnode.keys SET v = overlay(v PLACING '\x00000000' FROM position('\x%x' IN v))
+		WHERE position('\x%[1]x' IN v) > 0`, traces.Binary(c.Sig)))
+}
+
 func TestABackupFindsDamageInADatabase(t *testing.T) {
 	d := newOnDatabase(t)
 	n, rotten := d.onNewDisk(), claim(t, "shop.test", 1)
 	submit(t, &child{url: n.URL()}, rotten)
 	submit(t, &child{url: n.URL()}, claim(t, "shop.test", 2))
-	d.pg.Exec(fmt.Sprintf(`UPDATE mirnode.keys SET v = overlay(v PLACING '\x00000000' FROM position('\x%x' IN v))
-		WHERE position('\x%[1]x' IN v) > 0`, traces.Binary(rotten.Sig)))
+	d.damage(rotten)
 	d.sh.says(d.sh.mir("backup", t.TempDir()), "1 record is damaged", "node.test-damaged-")
 	d.sh.says(d.sh.mir("status"), "1 record is damaged")
+}
+
+func TestTheLeaderLearnsOfDamageThatAFollowersBackupFinds(t *testing.T) {
+	d := newOnDatabase(t)
+	leader, rotten := d.ready(d.process(0)), claim(t, "shop.test", 1)
+	d.ready(d.process(1))
+	submit(t, leader, rotten)
+	submit(t, leader, claim(t, "shop.test", 2))
+	d.damage(rotten)
+	d.sh.says(d.sh.run("backup", t.TempDir(), "--operator", d.operator(1)), "1 record is damaged")
+	d.await("the leader knows the damaged record", func() bool {
+		return slices.ContainsFunc(d.status(0).Problems, func(p client.Problem) bool { return p.Name == problems.Damage })
+	})
 }
 
 func TestTooLittleDiskFailsOnlyTheBackup(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/client"
@@ -28,6 +29,7 @@ var leaderSettings = []string{
 const (
 	processParameter    = "process"
 	startAloneParameter = "start-alone"
+	damageParameter     = "damage" // the time at which the follower's last backup found damage
 )
 
 // settingDigests returns a digest of each setting that the processes compare. The order within a list does not count.
@@ -50,7 +52,18 @@ func (p *parts) introduction() url.Values {
 	if p.config.Origin.StartAlone {
 		introduction.Set(startAloneParameter, "true")
 	}
+	if last := p.scrubbed.Load(); last != nil && last.Damage != nil {
+		introduction.Set(damageParameter, last.Time.Format(time.RFC3339Nano))
+	}
 	return introduction
+}
+
+// followers describes the node's other processes. Only a leader knows any.
+func (p *parts) followers() []client.Follower {
+	if p.sharing.followers == nil {
+		return nil
+	}
+	return p.sharing.followers.describe(p.settingDigests())
 }
 
 // followers has the processes that have called this one lately. The zero value has none. It is safe for
@@ -58,6 +71,8 @@ func (p *parts) introduction() url.Values {
 type followers struct {
 	mu    sync.Mutex
 	calls map[string]call // the latest, by the name of the process
+	// foundDamage is set when a follower's backup has found damage, which only the leader can have repaired.
+	foundDamage atomic.Bool
 }
 
 type call struct {
@@ -75,6 +90,10 @@ func (f *followers) hear(introduction url.Values) {
 	defer f.mu.Unlock()
 	if f.calls == nil {
 		f.calls = make(map[string]call)
+	}
+	found := introduction.Get(damageParameter)
+	if found != "" && found != f.calls[name].introduction.Get(damageParameter) {
+		f.foundDamage.Store(true)
 	}
 	f.calls[name] = call{time.Now(), introduction}
 }

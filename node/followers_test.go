@@ -85,6 +85,17 @@ func TestChangesToThePeersAreStoredOnce(t *testing.T) {
 	s.awaitPeers(2, "added.test")
 }
 
+func TestAChangeIsStoredIfOnlyTheLeadersSettingsHaveIt(t *testing.T) {
+	s := newShared(t)
+	leader := s.ready(s.process(0, alone, "MIR_PEERS_DOMAINS=added.test"))
+	s.ready(s.process(1, alone, "MIR_PEERS_DOMAINS=removed.test"))
+	s.await("the leader has heard its follower", func() bool { return len(s.status(0).Machine.Followers) == 1 })
+	s.changePeer(s.operator(0), "add", "added.test")
+	s.changePeer(s.operator(0), "remove", "removed.test")
+	leader.end(t, syscall.SIGTERM)
+	s.awaitPeers(1, "added.test")
+}
+
 func TestStoredPeersMoveToFilesAndOutlastARestore(t *testing.T) {
 	s := newShared(t)
 	only := s.ready(s.process(0))

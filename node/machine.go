@@ -52,9 +52,7 @@ func (p *parts) machine() client.Machine {
 	if p.sharing.onDatabase() {
 		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
 	}
-	if p.sharing.followers != nil {
-		m.Followers = p.sharing.followers.describe(p.settingDigests())
-	}
+	m.Followers = p.followers()
 	m.RemovedPeers = p.peerList.Removed()
 	p.describeWrites(&m)
 	p.describeResults(&m)

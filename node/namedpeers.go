@@ -3,7 +3,9 @@ package node
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"mirnode/client"
 	"mirnode/internal/serving/view"
 	"mirnode/node/internal/peerlist"
 )
@@ -34,5 +36,8 @@ func (p *parts) refreshPeerList(context.Context) (err error) {
 
 // storePeer is [api.Options.StorePeer].
 func (p *parts) storePeer(ctx context.Context, domain string, named bool) (bool, error) {
-	return p.peerList.Store(ctx, p.revoking.journal, peerlist.Change{Domain: domain, Named: named})
+	othersDiffer := slices.ContainsFunc(p.followers(), func(f client.Follower) bool {
+		return slices.Contains(f.Differs, "peers.domains")
+	})
+	return p.peerList.Store(ctx, p.revoking.journal, peerlist.Change{Domain: domain, Named: named}, othersDiffer)
 }

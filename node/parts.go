@@ -164,6 +164,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "bulletin", Open: p.openBulletin, Role: view.Leader, Skip: !p.sharing.onDatabase()},
 		{Name: "backup", Open: p.openBackups, Skip: p.config.Backup.Dir == ""},
 		{Name: "store", Open: p.openScrub, Skip: p.sharing.onDatabase()},
+		{Name: "store", Open: p.openLeaderScrub, Skip: p.sharing.followers == nil},
 		{Name: "restore", Open: p.openReapplying, Role: view.Leader},
 		{Name: "accounts", Open: p.openTeamMoves, Role: view.Leader, Skip: noDomain},
 		{Name: "accounts", Open: p.openBarAlerts, Role: view.Leader, Skip: noDomain},

@@ -66,6 +66,21 @@ func (p *parts) openScrub(context.Context) (view.Part, error) {
 	}}}, nil
 }
 
+// openLeaderScrub has the leader on a database read all the data when a follower's backup has found damage.
+func (p *parts) openLeaderScrub(context.Context) (view.Part, error) {
+	step := func(ctx context.Context) error {
+		if !p.sharing.followers.foundDamage.Swap(false) {
+			return nil
+		}
+		_, err := p.store.Scrub(ctx)
+		return err
+	}
+	return view.Part{Jobs: []view.Job{{
+		Failure: "the damage that another process has found cannot be repaired", Level: slog.LevelError,
+		Step: view.Every(refreshEvery, step), Delay: refreshEvery,
+	}}}, nil
+}
+
 // scrub reads all of the data. The store mends what it finds or has peers do so.
 func (p *parts) scrub(ctx context.Context) error {
 	report, err := p.store.Scrub(ctx)

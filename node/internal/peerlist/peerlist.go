@@ -4,8 +4,8 @@
 // settings, so the node stores what `mir admin peer add` and `remove` change. On files, those commands
 // edit the settings instead, and stored changes exist only if the data came from a database.
 //
-// Only a difference from the settings is stored, so deleting a name from them still removes the peer. A
-// stored change outweighs the settings until the opposite command undoes it.
+// Only a difference from some process's settings is stored, so deleting a name from them still removes
+// the peer. A stored change outweighs the settings until the opposite command undoes it.
 //
 // The changes are entries of the journal of revocations. They are therefore in the store, which all
 // processes share and every copy contains, and a restore does not undo them. The state of an entry is
@@ -114,13 +114,13 @@ func Named(settings []string, states restore.States) []string {
 }
 
 // Store makes a change permanent. It reports false, and stores nothing, if that is left to the
-// settings. The errors are those of the journal.
-func (l *List) Store(ctx context.Context, journal *restore.Journal, c Change) (bool, error) {
+// settings. othersDiffer means that another process has other settings. The errors are those of the journal.
+func (l *List) Store(ctx context.Context, journal *restore.Journal, c Change, othersDiffer bool) (bool, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	stored := maps.Clone(*l.stored.Load())
 	_, wasStored := stored[c.Domain]
-	agrees := c.Named == slices.Contains(l.settings, c.Domain)
+	agrees := !othersDiffer && c.Named == slices.Contains(l.settings, c.Domain)
 	if !wasStored && (agrees || !l.shared) {
 		return false, nil
 	}
