@@ -215,6 +215,7 @@ func TestABackupOfFilesCanBeRestoredIntoADatabase(t *testing.T) {
 	if _, err := node.New(t.Context(), d.config, slog.New(slog.DiscardHandler)); !errors.Is(err, backup.ErrNotCurrent) {
 		t.Errorf("a start from the old folder gives %v, want ErrNotCurrent", err)
 	}
+	d.sh.says(d.fails("restore", archive), "has moved away", "put that database into store.url")
 	d.config.Store.URL = database
 	d.holds(d.onNewDisk().URL(), []translog.Receipt{receipt}) // nothing was signed after the backup
 }
@@ -254,4 +255,26 @@ func TestARestoreSaysWhenItCannotRetireTheOldData(t *testing.T) {
 	r.sh.says(r.fails("restore", r.archive, "--to", restored), "may still be running", "Correct the user")
 	r.config.Store.URL = restored
 	r.sh.says(r.succeeds("restore", r.archive, "--to", restored), "nothing was retired", "fork the log")
+}
+
+func TestADatabaseThatHasBegunAnewCannotTellWhereTheLogEnded(t *testing.T) {
+	r := newRestoreStory(t)
+	r.config.Store.URL = r.pg.URL("emptied")
+	r.sh.must(r.onNewDisk().stop())
+	r.config.DataDir = filepath.Join(t.TempDir(), "node")
+	r.succeeds("restore", r.archive, "--to", r.pg.URL("restored"))
+	r.config.Store.URL = r.pg.URL("restored")
+	r.sh.says(r.refused(), "no peer can tell")
+}
+
+func TestOneProcessCannotTellWhereTheLogOfALostDatabaseEnded(t *testing.T) {
+	d := newOnDatabase(t)
+	n := d.onNewDisk()
+	submit(t, &child{url: n.URL()}, claim(t, "shop.test", 1))
+	archive := d.backUp()
+	d.sh.must(n.stop())
+	d.config.Store.URL = "postgres:///mir?host=" + t.TempDir()
+	d.succeeds("restore", archive, "--to", d.config.DataDir)
+	d.config.Store.URL = ""
+	d.sh.says(d.refused(), "no peer can tell")
 }

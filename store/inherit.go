@@ -12,8 +12,8 @@ import (
 )
 
 // InheritSigned makes the closed store in a folder require the last checkpoint that another log.db has of the node's
-// log, as [Store.RequireCheckpoint] does. It reports whether old has one that can be read. The errors are those of
-// opening and writing the store.
+// log, as [Store.RequireCheckpoint] does. It reports whether old has one that can be read, and is no shorter than the
+// store's own. The errors are those of opening and writing the store.
 func InheritSigned(ctx context.Context, dir string, old kv.DB, origin string) (found bool, _ error) {
 	last, readable := lastSigned(old, origin)
 	if !readable || len(last.Root) != translog.HashSize {
@@ -23,10 +23,10 @@ func InheritSigned(ctx context.Context, dir string, old kv.DB, origin string) (f
 	if err != nil {
 		return false, err
 	}
-	if known, _ := lastSigned(s.DB(), origin); known.Size <= last.Size {
-		err = s.keepRequired(ctx, last.Of(origin))
+	if known, _ := lastSigned(s.DB(), origin); known.Size > last.Size { // old has lost the end, or has begun anew
+		return false, s.Close()
 	}
-	return true, errors.Join(err, s.Close())
+	return true, errors.Join(s.keepRequired(ctx, last.Of(origin)), s.Close())
 }
 
 // lastSigned returns the longest checkpoint of a log that a log.db has or requires. It is zero if there is none.

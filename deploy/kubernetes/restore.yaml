@@ -1,6 +1,7 @@
 # Restores a backup from standard input into the volume of files.yaml, while the node is stopped.
-# docs/guides/run-in-containers.md has the steps. For postgres.yaml, add --to and the URL of an empty
-# database to the arguments, and use the volumes and mounts of that file.
+# docs/guides/run-in-containers.md has the steps. For postgres.yaml, use the volumes and mounts of that
+# file, put the URL of an empty database into the Secret mirnode-restore as RESTORE_URL, and add --to and
+# "$(RESTORE_URL)" to the arguments.
 apiVersion: v1
 kind: Pod
 metadata:

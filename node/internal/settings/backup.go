@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"mirnode/internal/base/masterkey"
@@ -72,12 +73,13 @@ func (c Effective) CheckRestored() error {
 	return c.CheckRestoredLog(backup.Marks{Dir: c.DataDir})
 }
 
-// CheckRestoredLog refuses to continue a restored log if nothing can tell where it ended. On a database, the file of
-// origin.signed_file cannot, because another process may have signed more.
+// CheckRestoredLog refuses to continue a restored log if nothing can tell where it ended. After a run on a database, the
+// file of origin.signed_file cannot, because another process may have signed more.
 func (c Effective) CheckRestoredLog(marks backup.Marks) error {
-	log, err := marks.Read(backup.RestoredFile)
-	continuesLog := c.Domain != "" && !c.Inspect && string(log) == c.LogOrigin().String()
-	knowsEnd := marks.Server == nil && c.HasSigned()
+	mark, err := marks.Read(backup.RestoredFile)
+	log, fromDatabase := strings.CutSuffix(string(mark), backup.FromDatabase)
+	continuesLog := c.Domain != "" && !c.Inspect && log == c.LogOrigin().String()
+	knowsEnd := marks.Server == nil && !fromDatabase && c.HasSigned()
 	if !continuesLog || knowsEnd || c.Origin.StartAlone || len(c.Peers.Addresses) > 0 {
 		return err
 	}

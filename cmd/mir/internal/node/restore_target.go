@@ -43,6 +43,10 @@ func (r *restoration) run() error {
 		return r.move(to)
 	case onDatabase && to != "":
 		return r.move(r.config.DataDir)
+	case !onDatabase && backup.WasMoved(r.config.DataDir):
+		return cli.WithHint("the node has moved away from "+r.config.DataDir+", and may still be running elsewhere",
+			"If it has moved to PostgreSQL, put that database into store.url, and add --to with this folder, so that the "+
+				"restore can retire the database.\n"+rehearsalHint)
 	case onDatabase && !r.namesNewFolder():
 		return cli.WithHint("this node keeps its data in PostgreSQL, so say where to restore the backup",
 			"Stop all its processes, and name an empty database with --to URL. If the old database still exists, "+

@@ -166,6 +166,14 @@ func CheckFolder(dir string) error {
 	return notCurrent(append([]byte{}, mark...), nil) // also if it is empty, or a running copy has locked it
 }
 
+// WasMoved reports whether a copy or a restore has moved the node away from a data folder.
+func WasMoved(dir string) bool {
+	folder := place{dir: dir, open: map[string]kv.DB{}}
+	defer folder.close()
+	mark, _ := folder.mark() // a start reports a mark that cannot be read
+	return string(mark) == moved
+}
+
 // CheckCurrent is CheckFolder for a database.
 func CheckCurrent(server *postgres.Server) error {
 	return notCurrent(firstBucket(server.DB("copy", 0)))

@@ -20,6 +20,9 @@ const (
 	UnseenFile = "restore-unseen"
 )
 
+// FromDatabase follows the log's name in [RestoredFile] if the node ran on a database, and so on several processes.
+const FromDatabase = " from a database"
+
 var restoreMarks = []string{RestoredFile, UnseenFile, restore.ReplacedFile}
 
 // Marks are what a restore leaves for the node's next start. They are files in the data folder, or rows of a

@@ -77,7 +77,13 @@ func (m Move) Restore(ctx context.Context, archive io.Reader, want Expect) (done
 	if done.Report, done.Replaced, err = Restore(ctx, archive, dir, want); err != nil {
 		return done, err
 	}
-	if err := from.handOver(ctx, dir, want); err != nil {
+	knowsEnd, err := from.handOver(ctx, dir, want)
+	if err == nil && knowsEnd {
+		err = atomicfile.WriteFile(filepath.Join(dir, RestoredFile), nil, 0o600)
+	} else if err == nil && IsURL(m.From) {
+		err = atomicfile.WriteFile(filepath.Join(dir, RestoredFile), []byte(done.Report.Origin+FromDatabase), 0o600)
+	}
+	if err != nil {
 		return done, err
 	}
 	if done.Review, err = restore.Folder(dir).Forecast(m.Revocations); err != nil {
@@ -172,20 +178,17 @@ func (p *place) examineOld() error {
 }
 
 // handOver gives the restored data in a folder what the old place knows about the time after the backup. Whatever
-// cannot be read there stays unknown, which the marks then say.
-func (p *place) handOver(ctx context.Context, dir string, want Expect) error {
+// cannot be read there stays unknown. It reports whether the old place knows where the log ended.
+func (p *place) handOver(ctx context.Context, dir string, want Expect) (knowsEnd bool, _ error) {
 	var log kv.DB
 	if p.hasData {
 		log, _ = p.db(LogFile, false) // it is nil after an error
 	}
 	if err := restore.Folder(dir).Inherit(log, p.untouched); err != nil || log == nil {
-		return err
+		return false, err
 	}
 	found, err := store.InheritSigned(ctx, filepath.Join(dir, filepath.Dir(LogFile)), log, want.Origin.String())
-	if err != nil || !found || !p.untouched {
-		return err
-	}
-	return atomicfile.WriteFile(filepath.Join(dir, RestoredFile), nil, 0o600)
+	return found && p.untouched, err
 }
 
 // fill copies the restored data in a folder into a database, along with the marks of the restore.
