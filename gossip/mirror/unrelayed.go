@@ -80,7 +80,18 @@ func (m *Mirror) fetchUnrelayedBatch(
 	})
 	m.noteInvalid(failure)
 	resolved, err := m.storeUnrelayed(ctx, domain, arrived)
-	return resolved > 0 && len(list) == unrelayedBatch, cmp.Or(failure, err)
+	mayRemain := len(list) == unrelayedBatch || resolved < countArrived(list, arrived) // one was logged twice
+	return resolved > 0 && mayRemain, cmp.Or(failure, err)
+}
+
+// countArrived returns how many of the positions have a body that has arrived.
+func countArrived(list []store.MissingRecord, arrived map[wanted]found) (count int) {
+	for _, one := range list {
+		if _, has := arrived[wanted{one.Hash, one.Kind}]; has {
+			count++
+		}
+	}
+	return count
 }
 
 // askOwnNode adds the bodies that a log's own node returns to arrived.

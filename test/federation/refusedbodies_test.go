@@ -88,6 +88,15 @@ func TestARefusedRecordHoldsUpNoMirror(t *testing.T) {
 	}
 }
 
+func TestARefusedRecordThatIsLoggedTwiceHoldsUpNoMirror(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		h := startFaultyHome(t)
+		h.append(h.logDenialAfter(emptyContext))
+		h.awaitLog("", h.Client(0), h.Client(1))
+		h.awaitDenial(h.newMirror(0, 1).start().Client)
+	})
+}
+
 func TestAMirrorAsksNoOtherNodeForAClaim(t *testing.T) {
 	bubble.Test(t, testAMirrorAsksNoOtherNodeForAClaim)
 }
