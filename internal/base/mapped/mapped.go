@@ -12,14 +12,11 @@ import (
 	"unsafe"
 )
 
-// blockLength is how many elements a [List] allocates at once.
-const blockLength = 1 << 17
-
 // Folder is where the files are created. With a nil Folder, all arrays are in ordinary memory. It is
 // safe for concurrent use.
 type Folder struct {
 	Path   string
-	Logger *slog.Logger // is told of the first file that cannot be created
+	Logger *slog.Logger // is told of the first file that cannot be written
 
 	warning sync.Once
 }
@@ -28,53 +25,31 @@ type Folder struct {
 // that call. If the disk has no room, the array is in ordinary memory, so that the caller can go on.
 func Make[T any](in *Folder, n int) (array []T, free func()) {
 	if in != nil && n > 0 {
-		var element T
-		data, unmap, err := mapFile(in.Path, n*int(unsafe.Sizeof(element)))
+		f, err := createZeros(in.Path, sizeOf[T](n))
 		if err == nil {
-			return unsafe.Slice((*T)(unsafe.Pointer(&data[0])), n), unmap //nolint:gosec // a mapping is aligned to a page
+			return elementsOf[T](f.data), f.free
 		}
-		in.warning.Do(func() {
-			in.Logger.Warn("an index cannot be kept on disk, so it takes more memory", "error", err)
-		})
+		in.warn(err)
 	}
 	return make([]T, n), func() {}
 }
 
-// List is an array that grows without being copied. Its first block is in ordinary memory, so a short
-// list needs no file. The zero value is empty. Reads may run at the same time, but not beside a change.
-type List[T any] struct {
-	blocks [][]T
-	frees  []func()
-	length int
+func (in *Folder) warn(err error) {
+	in.warning.Do(func() {
+		in.Logger.Warn("an index cannot be kept on disk, so it takes more memory", "error", err)
+	})
 }
 
-// Len returns the number of elements.
-func (l *List[T]) Len() int { return l.length }
-
-// At returns an element, counting from 0.
-func (l *List[T]) At(i int) T { return l.blocks[i/blockLength][i%blockLength] }
-
-// From returns element i and those that follow it in the same block.
-func (l *List[T]) From(i int) []T { return l.blocks[i/blockLength][i%blockLength:] }
-
-// Append adds an element. If the list needs another block, it is created in the folder.
-func (l *List[T]) Append(in *Folder, element T) {
-	switch {
-	case l.length == 0:
-		l.blocks = [][]T{nil}
-	case l.length%blockLength == 0:
-		block, free := Make[T](in, blockLength)
-		l.blocks, l.frees = append(l.blocks, block[:0]), append(l.frees, free)
-	}
-	last := &l.blocks[len(l.blocks)-1]
-	*last = append(*last, element)
-	l.length++
+// sizeOf returns the bytes of n elements.
+func sizeOf[T any](n int) int {
+	var element T
+	return n * int(unsafe.Sizeof(element))
 }
 
-// Clear empties the list and frees its files.
-func (l *List[T]) Clear() {
-	for _, free := range l.frees {
-		free()
-	}
-	*l = List[T]{}
+func elementsOf[T any](mapping []byte) []T {
+	return unsafe.Slice((*T)(unsafe.Pointer(&mapping[0])), len(mapping)/sizeOf[T](1)) //nolint:gosec // aligned to a page
+}
+
+func bytesOf[T any](elements []T) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(&elements[0])), sizeOf[T](len(elements))) //nolint:gosec // no pointers
 }

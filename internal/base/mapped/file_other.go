@@ -1,9 +1,0 @@
-//go:build !unix
-
-package mapped
-
-import "errors"
-
-func mapFile(string, int) (data []byte, unmap func(), err error) {
-	return nil, nil, errors.ErrUnsupported
-}
