@@ -1,10 +1,13 @@
 package node
 
 import (
+	"path/filepath"
+
 	"context"
 
 	"mirnode/internal/serving/logs/logindex"
 	"mirnode/internal/serving/view"
+	"mirnode/node/internal/settings"
 	"mirnode/translog"
 )
 
@@ -12,6 +15,7 @@ import (
 func (p *parts) openIndex(context.Context) (_ view.Part, err error) {
 	options := logindex.Options{
 		Store: p.store, Origin: p.config.Self(), RootEvery: p.config.Store.IndexRootEvery,
+		Folder:   filepath.Join(p.config.DataDir, settings.StoreFolder),
 		Withheld: p.issuing.withheld.Record, Holders: p.issuing.directory.Holders, Blocks: p.blocks.OfIssuer,
 		Shared: p.sharing.onDatabase(), Follower: p.sharing.follows(),
 		Now: p.now, Logger: p.logger.With("package", "logindex"),

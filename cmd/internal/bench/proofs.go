@@ -107,7 +107,7 @@ func (w *suite) openEpoch(name string, epoch int) (*store.Store, logindex.Option
 	opened, err := store.Open(dir, store.Options{
 		Log: &store.LogOptions{Origin: origin, Signer: signer, SignedFile: dir + ".signed"},
 	})
-	return opened, logindex.Options{Store: opened, Origin: origin, Signer: signer}, err
+	return opened, logindex.Options{Store: opened, Origin: origin, Signer: signer, Folder: dir}, err
 }
 
 func runIndex(ctx context.Context, o logindex.Options) (_ *logindex.Service, stop func(), err error) {
@@ -118,7 +118,11 @@ func runIndex(ctx context.Context, o logindex.Options) (_ *logindex.Service, sto
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { index.Run(ctx) })
-	return index, func() { cancel(); running.Wait() }, nil
+	return index, func() {
+		cancel()
+		running.Wait()
+		_ = index.Close() // it cannot fail
+	}, nil
 }
 
 // writeLog appends a third of the assertions to a store with an index and to one without, and returns

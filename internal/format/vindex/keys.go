@@ -2,6 +2,7 @@ package vindex
 
 import (
 	"crypto/sha256"
+	"math/bits"
 	"slices"
 
 	"mirnode/internal/base/strictjson"
@@ -28,6 +29,8 @@ func (s Space) Known() bool { return slices.Contains(spaces, s) }
 // few issuers and revocations of a log have short paths however many artifacts it has.
 type Key [sha256.Size]byte
 
+const keyBits = 8 * len(Key{})
+
 // KeyOf returns the key of a name in a space. The case of ASCII letters does not matter.
 func KeyOf(space Space, name string) Key {
 	var buffer [128]byte
@@ -46,6 +49,16 @@ func KeyOf(space Space, name string) Key {
 
 // bit returns a bit of the key. Bit 0 is the highest of the first byte.
 func (k *Key) bit(n uint8) uint8 { return k[n/8] >> (7 - n%8) & 1 }
+
+// firstDifference returns the first bit in which two keys differ, or keyBits if they are equal.
+func firstDifference(a, b *Key) int {
+	for i := range a {
+		if x := a[i] ^ b[i]; x != 0 {
+			return 8*i + bits.LeadingZeros8(x)
+		}
+	}
+	return keyBits
+}
 
 // Name is what a record is filed under.
 type Name struct {

@@ -30,7 +30,7 @@ func (p Proof) Verify(root Hash, key Key) error {
 	if err != nil {
 		return err
 	}
-	below := 8 * len(key)
+	below := keyBits
 	for path := p.Path; len(path) > 0; path = path[stepBytes:] {
 		if len(path) < stepBytes || int(path[0]) >= below {
 			return fmt.Errorf("%w proof: a path has steps of %d bytes whose bits decrease", ErrMalformed, stepBytes)

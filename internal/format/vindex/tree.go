@@ -1,33 +1,39 @@
 package vindex
 
 import (
-	"math/bits"
 	"slices"
+
+	"mirnode/internal/base/mapped"
 )
 
 // MaxTreeItems bounds the items of a [Tree].
 const MaxTreeItems = 1<<31 - 1
 
-// Tree is an index in memory. It takes about 160 bytes for each key with one item, in large blocks
-// without pointers, which cost the garbage collector nothing. The zero value is an empty tree.
+// Tree is an index. Only its upper levels are in memory, where they take about 15 bytes for each key.
+// The lowest levels are hashed again whenever they are needed (see twig), from mapped files that take
+// 152 bytes for each item and are only ever appended to. The zero value is an empty tree.
 // Several goroutines may call [Tree.Prove] at once, but not while another method runs.
 type Tree struct {
-	root   ref // meaningless while there are no leaves
+	// Folder is where the files are created. Without it, or while its disk is full, the items stay in
+	// memory. A tree with a Folder must be cleared after use.
+	Folder *mapped.Folder
+
+	root   ref // meaningless while there are no items
 	inners slab[inner]
-	leaves slab[leaf]
-	items  slab[item]
-	// lists has the list of each leaf with several items, so that a long one is not hashed again
-	// for every change.
-	lists map[ref]lists
+	twigs  slab[twig]
+	items  mapped.List[item]
+	// leaves has, for each item, the hash of its key's leaf while that item is the latest. Most reads
+	// are of these hashes, and a list of their own lets the system cache them in less room.
+	leaves mapped.List[Hash]
 }
 
-// ref is the number of an inner node, or the complement of the number of a leaf.
+// ref is the number of an inner node, or the complement of the number of a twig.
 type ref int32
 
-func (r ref) isLeaf() bool { return r < 0 }
+func (r ref) isTwig() bool { return r < 0 }
 
 // inner has the hashes of its children instead of its own, so that a proof reads only the nodes on
-// its path. In a large tree, nearly all of a proof's time is spent waiting for memory.
+// its path. In a large tree, much of a proof's time is spent waiting for memory.
 type inner struct {
 	hashes   [2]Hash
 	children [2]ref
@@ -35,116 +41,118 @@ type inner struct {
 	stale    [2]bool // the child's hash is out of date, and so are all hashes above it
 }
 
-type leaf struct {
-	key  Key
-	last int32 // its latest item
-}
-
+// item is an [Item] under a key. It has the list that ends with it, so that a long list is never
+// hashed again.
 type item struct {
+	key      Key
 	record   Hash
+	chain    Hash
 	index    uint64
-	previous int32 // of the same key; -1 for none
+	count    uint32
+	previous int32 // of the same key; meaningless if count is 1
 	filing   uint8
 }
 
-// lists commits to all items of a key, and to those of them that a proof has no room for.
-type lists struct {
-	all, earlier List
-}
+func (it *item) list() List { return List{Count: uint64(it.count), Chain: it.chain} }
 
 // Len returns the number of items.
-func (t *Tree) Len() int { return int(t.items.len) }
+func (t *Tree) Len() int { return t.items.Len() }
+
+// Clear empties the tree and frees its files.
+func (t *Tree) Clear() {
+	t.items.Clear()
+	t.leaves.Clear()
+	*t = Tree{Folder: t.Folder}
+}
+
+func (t *Tree) twig(r ref) *twig { return t.twigs.at(int32(^r)) }
+
+func (t *Tree) addTwig(w twig) ref { return ^ref(t.twigs.add(w)) }
+
+func (t *Tree) addInner(bit uint8, children [2]ref) ref {
+	return ref(t.inners.add(inner{bit: bit, children: children, stale: [2]bool{true, true}}))
+}
 
 // Add files an item under a key. Items must come in log order, their kinds must be ones that the
 // index [Covers], and there must be fewer than [MaxTreeItems].
 func (t *Tree) Add(key Key, it Item) {
-	filing := uint8(filingOf(it.Kind))
-	added := t.items.add(item{record: it.Record, index: it.Index, previous: -1, filing: filing})
-	if t.leaves.len == 0 {
-		t.root = ^ref(t.leaves.add(leaf{key, added}))
+	if t.Len() == 0 {
+		t.root = t.addTwig(twigOf(t.file(key, it, List{}, 0)))
 		return
 	}
-	found := t.search(&key)
-	nearest := t.leaves.at(int32(^found))
+	w := t.search(&key)
+	latest := &w.latest[w.search(&key)]
+	nearest := t.items.At(int(*latest))
 	split := firstDifference(&key, &nearest.key)
-	place := &t.root
-	for !place.isLeaf() && int(t.inners.at(int32(*place)).bit) < split {
-		node := t.inners.at(int32(*place))
-		side := key.bit(node.bit)
-		node.stale[side], place = true, &node.children[side]
-	}
+	place := t.markStale(&t.root, &key, split)
 	if nearest.key == key {
-		t.extend(found, added)
+		*latest = t.file(key, it, nearest.list(), *latest)
 		return
 	}
-	node := inner{bit: uint8(split), stale: [2]bool{true, true}}
-	side := key.bit(node.bit)
-	node.children[side], node.children[1-side] = ^ref(t.leaves.add(leaf{key, added})), *place
-	*place = ref(t.inners.add(node))
-}
-
-// extend appends an item to the list of a leaf.
-func (t *Tree) extend(r ref, added int32) {
-	l, state := t.leaves.at(int32(^r)), t.listsOf(r)
-	t.items.at(added).previous, l.last = l.last, added
-	state.all = state.all.Append(t.item(added))
-	if state.all.Count > MaxItems {
-		dropped := added
-		for range MaxItems {
-			dropped = t.items.at(dropped).previous
-		}
-		state.earlier = state.earlier.Append(t.item(dropped))
+	if place.isTwig() && w.len == twigKeys {
+		bit, right := w.split()
+		*place = t.addInner(bit, [2]ref{*place, t.addTwig(right)})
+		place = t.markStale(place, &key, split)
 	}
-	if t.lists == nil {
-		t.lists = map[ref]lists{}
+	added, bit := t.file(key, it, List{}, 0), uint8(split)
+	if place.isTwig() {
+		t.twig(*place).insert(&key, bit, added)
+		return
 	}
-	t.lists[r] = state
+	children := [2]ref{*place, *place}
+	children[key.bit(bit)] = t.addTwig(twigOf(added))
+	*place = t.addInner(bit, children)
 }
 
-func (t *Tree) listsOf(r ref) lists {
-	last := t.leaves.at(int32(^r)).last
-	if t.items.at(last).previous < 0 {
-		return lists{all: List{}.Append(t.item(last))}
-	}
-	return t.lists[r]
+// file stores an item that follows a list, and returns its number. previous is the list's last item.
+func (t *Tree) file(key Key, it Item, list List, previous int32) int32 {
+	list = list.Append(it)
+	t.leaves.Append(t.Folder, leafHash(key, list.Value()))
+	t.items.Append(t.Folder, item{
+		key: key, record: it.Record, index: it.Index, filing: uint8(filingOf(it.Kind)),
+		chain: list.Chain, count: uint32(list.Count), previous: previous,
+	})
+	return int32(t.Len() - 1)
 }
 
-func (t *Tree) item(n int32) Item {
-	it := t.items.at(n)
-	return Item{Index: it.index, Kind: filings[it.filing].kind, Record: it.record}
-}
-
-// search returns the leaf at which the search for a key ends. The tree must not be empty.
-func (t *Tree) search(key *Key) ref {
+// search returns the twig in which the search for a key ends. The tree must not be empty.
+func (t *Tree) search(key *Key) *twig {
 	r := t.root
-	for !r.isLeaf() {
+	for !r.isTwig() {
 		node := t.inners.at(int32(r))
 		r = node.children[key.bit(node.bit)]
 	}
-	return r
+	return t.twig(r)
 }
 
-// firstDifference returns the first bit in which two keys differ, or 256 if they are equal.
-func firstDifference(a, b *Key) int {
-	for i := range a {
-		if x := a[i] ^ b[i]; x != 0 {
-			return 8*i + bits.LeadingZeros8(x)
+// markStale follows the search for a key from a place, and marks the hashes on its way as out of date.
+// It returns the place of the first twig, or of the first inner node whose bit is at least the limit.
+func (t *Tree) markStale(place *ref, key *Key, limit int) *ref {
+	for !place.isTwig() {
+		node := t.inners.at(int32(*place))
+		if int(node.bit) >= limit {
+			break
 		}
+		side := key.bit(node.bit)
+		node.stale[side] = true
+		place = &node.children[side]
 	}
-	return 8 * len(a)
+	return place
 }
 
 // Root returns the root. It hashes only what has changed, so many additions share that work.
 func (t *Tree) Root() Hash {
-	if t.leaves.len == 0 {
+	if t.Len() == 0 {
 		return EmptyRoot()
 	}
 	return t.hash(t.root)
 }
 
 func (t *Tree) hash(r ref) Hash {
-	if r.isLeaf() {
-		return leafHash(t.leaves.at(int32(^r)).key, t.listsOf(r).all.Value())
+	if r.isTwig() {
+		w := t.twig(r)
+		leaves := t.leavesOf(w)
+		return w.hash(&leaves, 0, int(w.len))
 	}
 	node := t.inners.at(int32(r))
 	for side, child := range node.children {
@@ -155,57 +163,70 @@ func (t *Tree) hash(r ref) Hash {
 	return innerHash(node.bit, node.hashes[0], node.hashes[1])
 }
 
+// leavesOf reads a twig's leaves in one loop, so that the processor can wait for all of them at once.
+func (t *Tree) leavesOf(w *twig) (leaves [twigKeys]Hash) {
+	for i, n := range w.latest[:w.len] {
+		leaves[i] = t.leaves.At(int(n))
+	}
+	return leaves
+}
+
 // Prove returns the proof of what the tree has under a key. [Tree.Root] must have been called since
 // the last addition.
 func (t *Tree) Prove(key Key) Proof {
-	if t.leaves.len == 0 {
+	if t.Len() == 0 {
 		return Proof{}
 	}
+	path, latest := t.path(&key)
+	p := Proof{Path: path}
+	it := t.items.At(int(latest))
+	if it.key != key {
+		value := it.list().Value()
+		p.Other = slices.Concat(it.key[:], value[:])
+		return p
+	}
+	p.Items = make([]Item, min(it.count, MaxItems))
+	for i := range slices.Backward(p.Items) {
+		p.Items[i] = Item{Index: it.index, Kind: filings[it.filing].kind, Record: it.record}
+		if it.count == 1 {
+			return p
+		}
+		it = t.items.At(int(it.previous))
+	}
+	p.Earlier = it.list()
+	return p
+}
+
+// path returns the path of the search for a key, and the latest item of the leaf at which it ends.
+func (t *Tree) path(key *Key) (path []byte, latest int32) {
 	type step struct {
 		bit     uint8
 		sibling Hash
 	}
 	steps := make([]step, 0, 32)
 	r := t.root
-	for !r.isLeaf() {
+	for !r.isTwig() {
 		node := t.inners.at(int32(r))
 		side := key.bit(node.bit)
-		steps, r = append(steps, step{node.bit, node.hashes[1-side]}), node.children[side]
+		steps = append(steps, step{node.bit, node.hashes[1-side]})
+		r = node.children[side]
 	}
-	p := Proof{Path: make([]byte, 0, len(steps)*stepBytes)}
+	w := t.twig(r)
+	leaves := t.leavesOf(w)
+	from, to := 0, int(w.len)
+	for to-from > 1 {
+		bit, middle := w.fork(from, to)
+		if key.bit(bit) == 0 {
+			steps = append(steps, step{bit, w.hash(&leaves, middle, to)})
+			to = middle
+		} else {
+			steps = append(steps, step{bit, w.hash(&leaves, from, middle)})
+			from = middle
+		}
+	}
+	path = make([]byte, 0, len(steps)*stepBytes)
 	for _, s := range slices.Backward(steps) {
-		p.Path = append(append(p.Path, s.bit), s.sibling[:]...)
+		path = append(append(path, s.bit), s.sibling[:]...)
 	}
-	l := t.leaves.at(int32(^r))
-	if l.key != key {
-		value := t.listsOf(r).all.Value()
-		p.Other = slices.Concat(l.key[:], value[:])
-		return p
-	}
-	for n := l.last; n >= 0 && len(p.Items) < MaxItems; n = t.items.at(n).previous {
-		p.Items = append(p.Items, t.item(n))
-	}
-	slices.Reverse(p.Items)
-	p.Earlier = t.lists[r].earlier
-	return p
-}
-
-// slab is a list that grows by blocks, so that its elements never move and it wastes little room.
-type slab[T any] struct {
-	blocks []*[blockSize]T
-	len    int32
-}
-
-// blockSize is small enough for a thousand logs that are almost empty.
-const blockSize = 256
-
-func (s *slab[T]) at(n int32) *T { return &s.blocks[n/blockSize][n%blockSize] }
-
-func (s *slab[T]) add(v T) int32 {
-	if s.len%blockSize == 0 {
-		s.blocks = append(s.blocks, new([blockSize]T))
-	}
-	*s.at(s.len) = v
-	s.len++
-	return s.len - 1
+	return path, w.latest[from]
 }

@@ -1,5 +1,5 @@
 // Package vindex has the formats of a log's verifiable index, with which a node proves that an
-// answer leaves nothing out. It does no I/O.
+// answer leaves nothing out. It does no I/O, apart from the scratch files of a [Tree].
 //
 // The index of a log maps a [Key] to the list of all entries that are about it. A key stands for an
 // artifact's hash, an assertion's ID or an issuer's ID. [KeysOf] derives the keys from a record's

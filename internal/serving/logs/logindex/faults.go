@@ -116,8 +116,9 @@ func (s *Service) examineAccusation(ctx context.Context, l *log) error {
 	if err := s.saveRows(ctx, l); err != nil {
 		return err
 	}
-	past := log{tree: new(vindex.Tree)}
-	err := s.eachSegment(ctx, l, func(end uint64, rows []row) bool {
+	past := log{tree: vindex.Tree{Folder: s.folder}}
+	defer past.tree.Clear()
+	err := s.eachSegment(ctx, l, 0, func(end uint64, rows []row) bool {
 		past.pending = rows
 		past.apply(min(end, head.Size), nil)
 		return end < head.Size

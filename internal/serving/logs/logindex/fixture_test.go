@@ -1,6 +1,7 @@
 package logindex_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/sha256"
@@ -107,9 +108,11 @@ func (n *node) run() *node {
 	}
 	o := n.options
 	o.Store, o.Origin, o.Signer, o.Registry, o.Client, o.Now = n.store, n.origin, n.signer(), n, n, n.now
-	var err error
-	n.index, err = logindex.New(o)
+	o.Folder = cmp.Or(o.Folder, n.dir)
+	index, err := logindex.New(o)
 	n.must(err)
+	n.index = index
+	n.t.Cleanup(func() { n.must(index.Close()) })
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { n.index.Run(ctx) })

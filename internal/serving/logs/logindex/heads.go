@@ -137,7 +137,7 @@ func (s *Service) follow(ctx context.Context, l *log) error {
 		}
 	}
 	// Even if the scan fails further on, it may have got far enough for a head.
-	failed := s.scan(ctx, l, status.Processed, goal)
+	failed := s.scan(ctx, l, min(status.Processed, max(goal, l.applied)+maxAhead), goal)
 	for _, o := range slices.Backward(offers) {
 		if !l.loaded || o.head.Size > l.scanned {
 			continue

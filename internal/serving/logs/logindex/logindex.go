@@ -10,8 +10,8 @@
 //     after its body has been purged. A crash loses only rows that are scanned again.
 //  3. A head is found (heads.go). The node signs those of its own logs, and asks its peers for the
 //     others (poll.go). They send only what has changed (changes.go).
-//  4. The rows up to the head's size are added to a tree in memory. The tree therefore always
-//     belongs to one head, however far the log has grown since.
+//  4. The rows up to the head's size are added to a tree, most of which is in scratch files. The
+//     tree therefore always belongs to one head, however far the log has grown since.
 //  5. A mirror compares the roots. If they are equal, it signs a check and serves proofs (prove.go).
 //     If not, it keeps the signed statement as a fault (faults.go).
 //
@@ -33,6 +33,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
+	"mirnode/internal/base/mapped"
 	"mirnode/internal/base/recent"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/format/vindex"
@@ -63,6 +64,8 @@ type Options struct {
 	Store  *store.Store
 	Origin protocol.Origin // of the local log
 	Signer note.Signer     // the key of the local log; nil at a mirror, which signs nothing
+	// Folder is where the trees have their scratch files. If it is "", they are wholly in memory.
+	Folder string
 
 	// Registry and Client are nil for a node that mirrors nothing.
 	Registry Registry
@@ -86,7 +89,8 @@ type Options struct {
 
 // Service has the indexes of all logs. It is safe for concurrent use.
 type Service struct {
-	o Options
+	o      Options
+	folder *mapped.Folder // may be nil
 
 	adding sync.Mutex
 	logs   atomic.Pointer[[]*log] // sorted by origin; replaced, never changed
@@ -130,7 +134,7 @@ type log struct {
 
 	// mu guards the rest. Only the holder of the turn changes the tree, the head and the rows.
 	mu      sync.RWMutex
-	tree    *vindex.Tree
+	tree    vindex.Tree
 	head    *vindex.Head // the tree's; nil while the tree belongs to none
 	note    string       // of head
 	signer  int          // the epoch of the key that has signed head
@@ -140,7 +144,7 @@ type log struct {
 	fault   *fault
 	led     *offer // at a follower, the head of an own log that the leader has announced
 	unsaved []row
-	stored  uint64 // the number of entries whose rows are saved
+	stored  uint64 // the number of entries whose rows are saved; after a start it may exceed scanned
 
 	deliveredAt time.Time // when a poll last brought a newer head
 }
@@ -159,6 +163,7 @@ func (b *backoff) note(most time.Duration) {
 }
 
 // New returns a service that proves nothing until [Service.Run] has read the saved rows.
+// The caller must close it.
 func New(o Options) (*Service, error) {
 	o.Heartbeat, o.RootEvery = cmp.Or(o.Heartbeat, DefaultHeartbeat), cmp.Or(o.RootEvery, DefaultRootEvery)
 	if o.Now == nil {
@@ -168,6 +173,9 @@ func New(o Options) (*Service, error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Service{o: o}
+	if o.Folder != "" {
+		s.folder = &mapped.Folder{Path: o.Folder, Logger: o.Logger}
+	}
 	s.logs.Store(new([]*log))
 	s.selections, _ = lru.New[question, asked](maxSelections) // it fails only for a size below 1
 	s.issuers, _ = lru.New[vindex.Hash, *protocol.Issuer](maxParsedIssuers)
@@ -199,7 +207,7 @@ func (s *Service) all() []*log {
 			logs = append(logs, &log{
 				origin: origin, name: name, turn: make(chan struct{}, 1), fault: s.saved[name].Fault,
 				own:     origin.Domain == s.o.Origin.Domain && origin.Epoch <= s.o.Origin.Epoch,
-				rootDue: time.Now().Add(s.o.RootEvery),
+				rootDue: time.Now().Add(s.o.RootEvery), tree: vindex.Tree{Folder: s.folder},
 			})
 		}
 	}
@@ -236,8 +244,20 @@ func (s *Service) Assertions() (count int64) {
 func (s *Service) Part() view.Part {
 	return view.Part{
 		Follows: view.InSpace(announcedSpace), Follow: view.EachValue(s.takeAnnounced),
-		Jobs: []view.Job{{Step: view.Once(view.Infallible(s.Run))}},
+		Jobs:  []view.Job{{Step: view.Once(view.Infallible(s.Run))}},
+		Close: s.Close,
 	}
+}
+
+// Close frees the scratch files, after which no log is proved. [Service.Run] must have returned.
+// The error is always nil.
+func (s *Service) Close() error {
+	for _, l := range s.all() {
+		l.turn <- struct{}{}
+		l.unload()
+		<-l.turn
+	}
+	return nil
 }
 
 // Run keeps the indexes up to date until ctx ends, and then saves them.

@@ -130,7 +130,7 @@ func (s *Service) saveRows(ctx context.Context, l *log) error {
 	if s.o.Follower { // the leader saves the same rows
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.stored, l.unsaved, l.savedHead = l.scanned, nil, l.head
+		l.stored, l.unsaved, l.savedHead = max(l.stored, l.scanned), nil, l.head
 		return nil
 	}
 	for l.stored < l.scanned {
@@ -161,11 +161,11 @@ func (s *Service) saveState(ctx context.Context, l *log) error {
 	return err
 }
 
-// eachSegment passes a log's saved rows to visit, in order, until it returns false. It also stops at
-// a damaged segment, whose entries are then scanned again.
-func (s *Service) eachSegment(ctx context.Context, l *log, visit func(end uint64, rows []row) bool) error {
+// eachSegment passes a log's saved rows to visit, from the start of a segment on, until it returns
+// false. It also stops at a damaged segment, whose entries are then scanned again.
+func (s *Service) eachSegment(ctx context.Context, l *log, next uint64, visit func(end uint64, rows []row) bool) error {
 	const atOnce = 16
-	for next := uint64(0); ; {
+	for {
 		segments, err := s.o.Store.IndexRows(ctx, l.name, next, atOnce)
 		if err != nil || len(segments) == 0 {
 			return err
@@ -201,31 +201,44 @@ func anyBorrowed(rows []row) bool {
 	return slices.ContainsFunc(rows, func(r row) bool { return r.borrowed })
 }
 
+// unload forgets the tree and the rows, and frees the tree's files. The caller has the turn.
+func (l *log) unload() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.serve(nil, nil)
+	l.tree.Clear()
+	l.assertions.Store(0)
+	l.loaded, l.borrowed = false, false
+	l.pending, l.unsaved = nil, nil
+	l.scanned, l.applied, l.stored = 0, 0, 0
+	l.logged = vindex.EmptyRoot()
+}
+
 // load builds the tree from the saved rows, unless that has been done. It ends at the saved head,
-// which is served again if the root is still right.
+// which is served again if the root is still right. Later rows are left for scan to read again,
+// because a node that was stopped while it caught up has saved millions of them.
 func (s *Service) load(ctx context.Context, l *log) error {
 	if l.loaded {
 		return nil
 	}
 	began, saved := time.Now(), s.saved[l.name]
 	head, _, malformed := vindex.ReadHead([]byte(saved.Head)) // it was verified before it was saved
-	l.mu.Lock()
-	l.tree, l.unsaved, l.stored = new(vindex.Tree), nil, 0
-	l.serve(nil, nil)
-	l.mu.Unlock()
-	l.assertions.Store(0)
-	l.scanned, l.applied, l.pending, l.borrowed, l.logged = 0, 0, nil, false, vindex.EmptyRoot()
+	l.unload()
 	status, _ := s.o.Store.LogStatus(l.name)
 	lost, err := s.forgetLostRows(ctx, l)
 	if err != nil {
 		return err
 	}
-	err = s.eachSegment(ctx, l, func(end uint64, rows []row) bool {
+	var stored uint64
+	err = s.eachSegment(ctx, l, 0, func(end uint64, rows []row) bool {
 		if lost || end > status.Size || l.distrust && anyBorrowed(rows) {
 			return false
 		}
-		l.scanned, l.pending = end, append(l.pending, rows...)
-		l.apply(min(end, head.Size), nil) // no reader looks at a tree without a head
+		stored = end
+		if l.scanned < head.Size {
+			l.scanned, l.pending = end, append(l.pending, rows...)
+			l.apply(min(end, head.Size), nil) // no reader looks at a tree without a head
+		}
 		return true
 	})
 	if err != nil {
@@ -234,7 +247,7 @@ func (s *Service) load(ctx context.Context, l *log) error {
 	root := l.tree.Root()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.loaded, l.distrust, l.stored, l.savedAt = true, false, l.scanned, time.Now()
+	l.loaded, l.distrust, l.stored, l.savedAt = true, false, stored, time.Now()
 	if malformed == nil && l.applied == head.Size && root == head.Root {
 		l.serve(&head, saved.Checks)
 		l.savedHead = l.head

@@ -17,38 +17,73 @@ const (
 	// maxPending is the number of waiting rows beyond which a log stops serving its old head, so that
 	// it need not keep them all in memory beside the tree.
 	maxPending = 1 << 16
+	// stepRows is the most rows that one step of a scan adds.
+	stepRows = maxPending + segmentRows
+	// maxAhead is how many entries of a mirrored log are scanned beyond its next head. Their rows
+	// wait in memory, and a later head may never come.
+	maxAhead = 1 << 18
 )
 
-var errNoKeys = errors.New("neither this node nor a peer has the record or its keys")
+var (
+	errNoKeys   = errors.New("neither this node nor a peer has the record or its keys")
+	errRowsGone = errors.New("saved rows of the index can no longer be read")
+)
 
 // scan turns the entries before end into rows. goal is the size of the next head.
 func (s *Service) scan(ctx context.Context, l *log, end, goal uint64) error {
 	for l.scanned < end {
-		entries, err := s.o.Store.Entries(ctx, l.name, l.scanned, min(end, l.scanned+scanEntries))
-		if err != nil || len(entries) == 0 {
-			return err
-		}
-		rows, err := s.rowsOf(ctx, l, entries)
-		if err != nil {
-			return err
-		}
-		if l.tree.Len()+vindex.MaxKeys*(len(l.pending)+len(rows)) >= vindex.MaxTreeItems {
+		if l.tree.Len()+vindex.MaxKeys*(len(l.pending)+stepRows) >= vindex.MaxTreeItems {
 			return fmt.Errorf("the index is full with %d items", l.tree.Len())
 		}
-		l.scanned, l.pending = l.scanned+uint64(len(entries)), append(l.pending, rows...)
-		l.mu.Lock()
-		l.unsaved = append(l.unsaved, rows...)
-		l.mu.Unlock()
-		if len(l.unsaved) >= segmentRows {
-			if err := s.saveRows(ctx, l); err != nil {
-				return err
-			}
+		before := l.scanned
+		var err error
+		if l.scanned < l.stored {
+			err = s.scanSaved(ctx, l)
+		} else {
+			err = s.scanLog(ctx, l, end)
+		}
+		if err != nil || l.scanned == before {
+			return err
 		}
 		if len(l.pending) >= maxPending && l.pending[0].Index < goal {
 			if err := s.advance(ctx, l, min(goal, l.scanned), nil); err != nil || !l.loaded {
 				return err
 			}
 		}
+	}
+	return nil
+}
+
+// scanSaved takes the next rows from those that an earlier run has saved.
+func (s *Service) scanSaved(ctx context.Context, l *log) error {
+	before := l.scanned
+	err := s.eachSegment(ctx, l, before, func(end uint64, rows []row) bool {
+		l.scanned, l.pending = end, append(l.pending, rows...)
+		return end < l.stored && len(l.pending) < maxPending
+	})
+	if err == nil && l.scanned == before {
+		l.loaded = false // the next load finds out which rows are left
+		return errRowsGone
+	}
+	return err
+}
+
+// scanLog derives the next rows from the entries before end.
+func (s *Service) scanLog(ctx context.Context, l *log, end uint64) error {
+	entries, err := s.o.Store.Entries(ctx, l.name, l.scanned, min(end, l.scanned+scanEntries))
+	if err != nil || len(entries) == 0 {
+		return err
+	}
+	rows, err := s.rowsOf(ctx, l, entries)
+	if err != nil {
+		return err
+	}
+	l.scanned, l.pending = l.scanned+uint64(len(entries)), append(l.pending, rows...)
+	l.mu.Lock()
+	l.unsaved = append(l.unsaved, rows...)
+	l.mu.Unlock()
+	if len(l.unsaved) >= segmentRows {
+		return s.saveRows(ctx, l)
 	}
 	return nil
 }
