@@ -11,8 +11,8 @@ type file struct {
 }
 
 // createZeros returns a file that is full of zeros.
-func createZeros(folder string, size int) (*file, error) {
-	f, err := create(folder, size)
+func createZeros(in *Folder, size int) (*file, error) {
+	f, err := create(in, size)
 	if err != nil {
 		return nil, err
 	}

@@ -68,7 +68,7 @@ func newBlock[T any](in *Folder) block[T] {
 	if in == nil {
 		return block[T]{}
 	}
-	f, err := create(in.Path, sizeOf[T](blockLength))
+	f, err := create(in, sizeOf[T](blockLength))
 	if err != nil {
 		in.warn(err)
 		return block[T]{}

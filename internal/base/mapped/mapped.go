@@ -17,6 +17,9 @@ import (
 type Folder struct {
 	Path   string
 	Logger *slog.Logger // is told of the first file that cannot be written
+	// Scattered says that a read of an element is seldom followed by reads of its neighbours. The
+	// system then fetches single pages, instead of up to megabytes for each element that it lacks.
+	Scattered bool
 
 	warning sync.Once
 }
@@ -25,7 +28,7 @@ type Folder struct {
 // that call. If the disk has no room, the array is in ordinary memory, so that the caller can go on.
 func Make[T any](in *Folder, n int) (array []T, free func()) {
 	if in != nil && n > 0 {
-		f, err := createZeros(in.Path, sizeOf[T](n))
+		f, err := createZeros(in, sizeOf[T](n))
 		if err == nil {
 			return elementsOf[T](f.data), f.free
 		}

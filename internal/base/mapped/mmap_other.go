@@ -4,6 +4,6 @@ package mapped
 
 import "errors"
 
-func create(string, int) (*file, error) { return nil, errors.ErrUnsupported }
+func create(*Folder, int) (*file, error) { return nil, errors.ErrUnsupported }
 
 func unmap([]byte) {}

@@ -9,8 +9,8 @@ import (
 )
 
 // create makes an empty file that has no name, and maps as many bytes as it may grow to.
-func create(folder string, size int) (*file, error) {
-	writer, err := os.CreateTemp(folder, ".mapped-")
+func create(in *Folder, size int) (*file, error) {
+	writer, err := os.CreateTemp(in.Path, ".mapped-")
 	if err != nil {
 		return nil, err
 	}
@@ -20,6 +20,9 @@ func create(folder string, size int) (*file, error) {
 	data, err := syscall.Mmap(int(writer.Fd()), 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
 	if err != nil {
 		return nil, errors.Join(err, writer.Close())
+	}
+	if in.Scattered {
+		adviseScattered(data)
 	}
 	return &file{data: data, writer: writer}, nil
 }

@@ -174,7 +174,7 @@ func New(o Options) (*Service, error) {
 	}
 	s := &Service{o: o}
 	if o.Folder != "" {
-		s.folder = &mapped.Folder{Path: o.Folder, Logger: o.Logger}
+		s.folder = &mapped.Folder{Path: o.Folder, Logger: o.Logger, Scattered: true}
 	}
 	s.logs.Store(new([]*log))
 	s.selections, _ = lru.New[question, asked](maxSelections) // it fails only for a size below 1

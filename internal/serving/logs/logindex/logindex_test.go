@@ -3,6 +3,9 @@ package logindex_test
 import (
 	"encoding/hex"
 	"errors"
+	"path/filepath"
+	"strconv"
+	"sync"
 	"testing"
 	"time"
 
@@ -59,6 +62,58 @@ func TestOwnLogIsIndexedOnPostgreSQL(t *testing.T) {
 	t.Cleanup(server.Close)
 	home.shared = &store.SharedOptions{DB: func(name string) kv.Shared { return server.DB(name, 0) }}
 	testOwnLog(home)
+	size := home.denyMany()
+	home.restart(func() {})
+	home.await(home.origin, "0", seen{size: size, items: 1, bodies: 1})
+}
+
+// denyMany logs enough denials for a tree to need its scratch files, and returns their number.
+func (n *node) denyMany() uint64 {
+	const count, atOnce = 1200, 50
+	var denying sync.WaitGroup
+	for first := range atOnce {
+		denying.Go(func() {
+			for file := first; file < count; file += atOnce {
+				n.deny(strconv.Itoa(file))
+			}
+		})
+	}
+	denying.Wait()
+	return count
+}
+
+func TestAMirrorWithoutItsScratchFolderGetsTheSameRoot(t *testing.T) {
+	n := newNetwork(t)
+	home, mirror := n.add("home.test").run(), n.add("mirror.test", "home.test")
+	mirror.options.Folder = filepath.Join(t.TempDir(), "missing")
+	size := home.denyMany()
+	mirror.run().mirror(home, store.Held)
+	home.await(home.origin, "0", seen{size: size, items: 1, bodies: 1})
+	mirror.await(home.origin, "0", seen{size: size, items: 1, bodies: 1, checks: 1})
+
+	mirror.stop()
+	n.must(mirror.index.Close())
+	if got, _ := mirror.read(home.origin, "0"); got.unproved == "" {
+		t.Errorf("after Close, the mirror proves %+v, want no proof", got)
+	}
+}
+
+// A node that is killed while it catches up has saved many rows, but no head.
+func TestRowsThatWereSavedWithoutAHeadAreUsed(t *testing.T) {
+	home := newNetwork(t).add("home.test").run()
+	size := home.denyMany()
+	home.deny("purged") // only its saved row has its key afterwards
+	home.must(home.index.Sync(t.Context()))
+	_, err := home.store.RemoveRecords(t.Context(), []store.Removal{{Seq: size + 1, Cause: "spam.test", Reason: "blocked"}})
+	home.must(err)
+	home.restart(func() {
+		home.must(home.store.PutState(t.Context(), "index-heads", home.origin.String(), nil))
+		home.deny("late")
+	})
+	home.await(home.origin, "purged", seen{size: size + 2, items: 1})
+	home.await(home.origin, "late", seen{size: size + 2, items: 1, bodies: 1})
+	home.restart(func() {})
+	home.await(home.origin, "purged", seen{size: size + 2, items: 1})
 }
 
 func TestHeartbeatsReachMirrorsAndAddNothingToTheLog(t *testing.T) {
