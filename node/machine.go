@@ -14,7 +14,8 @@ import (
 const (
 	baseMemory           = 150_000_000
 	memoryPerIssuer      = 15_000
-	memoryPerAssertion   = 300
+	memoryPerAssertion   = 30
+	memoryPerWarnedFile  = 250 // in the list of changes
 	memoryPerErasure     = 1_200
 	memoryPerListedClaim = 200 // of an erasure request
 )
@@ -30,6 +31,7 @@ func (p *parts) describeRoom(m *client.Machine) {
 	issuers, full := p.issuing.directory.Room()
 	m.FullBounds = full
 	m.MemoryNeeded += memoryPerIssuer*int64(issuers) + memoryPerAssertion*p.index.Assertions()
+	m.MemoryNeeded += memoryPerWarnedFile * int64(p.issuing.assertions.ChangedFiles())
 }
 
 // memoryLimit returns the bytes of memory that the machine has, or that the control group may use

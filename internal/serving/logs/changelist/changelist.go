@@ -105,6 +105,13 @@ func (l *List) Latest() uint64 {
 	return l.head.Revision
 }
 
+// Files returns how many files the list holds in memory, including those that it does not show yet.
+func (l *List) Files() int {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return len(l.slots)
+}
+
 // After returns the first files that have changed after a revision, in order. The limit is at least 1.
 func (l *List) After(revision uint64, limit int) (first []Entry) {
 	l.mu.RLock()

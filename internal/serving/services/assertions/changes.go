@@ -22,6 +22,9 @@ func (s *Service) ChangesPart(role view.Role) view.Part {
 	return part
 }
 
+// ChangedFiles returns how many files the list of changes holds in memory.
+func (s *Service) ChangedFiles() int { return s.changes.Files() }
+
 // AppendChanges appends a page of the list that client.Changes describes. The page ends with the file
 // that brings it to limit statements or files (1 to MaxListed). An invalid limit or cursor is a refusal.
 func (s *Service) AppendChanges(ctx context.Context, b []byte, limit int, cursor string) ([]byte, error) {
