@@ -60,7 +60,8 @@ type Options struct {
 	// Dir is where the data is built; it needs about 3 KiB for each claim and each assertion held.
 	// Empty: the system's temporary folder.
 	Dir string
-	// Keep is a folder in which the benchmark restart keeps its data for further runs; "": none.
+	// Keep is a folder in which the benchmarks restart and statements-scale keep their data for
+	// further runs; "": none.
 	Keep string
 	// Database is the URL of a PostgreSQL without a node's data; "" leaves its benchmarks out.
 	Database string
@@ -148,6 +149,7 @@ var benchmarks = []struct {
 	{"rotations", benchRotations},
 	{"restart", benchRestart},
 	{"scale", benchScale},
+	{"statements-scale", benchStatements},
 	{"archive-scale", benchArchiveScale},
 	{"idle-scale", benchIdleScale},
 	{"traffic-scale", benchIdleTraffic},

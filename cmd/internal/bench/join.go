@@ -73,7 +73,7 @@ func benchJoinDenials(ctx context.Context, w *suite) ([]Measurement, error) {
 		if _, err := catchUpWith(ctx, j.Cluster, joinedHome, newcomer); err != nil {
 			return nil, err
 		}
-		if err := j.awaitChanges(ctx, data.files); err != nil {
+		if err := awaitChanges(ctx, j.State().Nodes[newcomer], data.files); err != nil {
 			return nil, err
 		}
 		pid := j.State().Nodes[newcomer].PID
@@ -223,11 +223,11 @@ func (j joining) awaitDomains(ctx context.Context, deadline time.Time) (int, err
 	return len(slices.DeleteFunc(left, verified)), nil
 }
 
-// awaitChanges reads the newcomer's list of changes until it has had so many files.
-func (j joining) awaitChanges(ctx context.Context, files int) error {
+// awaitChanges reads a node's list of changes until it has had so many files.
+func awaitChanges(ctx context.Context, at cluster.Node, files int) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
 	defer cancel()
-	node, err := client.New(j.State().Nodes[newcomer].URL, client.Options{})
+	node, err := client.New(at.URL, client.Options{})
 	if err != nil {
 		return err
 	}

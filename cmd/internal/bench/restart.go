@@ -79,12 +79,9 @@ func benchRestart(ctx context.Context, w *suite) (_ []Measurement, err error) {
 func (w *suite) establishedNode(ctx context.Context, b build, issuers int) (*cluster.Cluster, error) {
 	dir := filepath.Join(cmp.Or(w.Keep, w.dir), fmt.Sprintf("restart-%s-%d-%d", b.folder, w.size, issuers))
 	marker := filepath.Join(dir, "filled")
-	filled, err := os.Stat(marker)
-	kept := err == nil && time.Since(filled.ModTime()) < keptFor
-	if !kept {
-		if err := os.RemoveAll(dir); err != nil {
-			return nil, err
-		}
+	kept, err := keepOrRemove(dir, marker)
+	if err != nil {
+		return nil, err
 	}
 	c, err := cluster.Start(ctx, cluster.Options{
 		Dir: dir, Nodes: 1, Idle: []int{0}, Program: b.program, Flags: func(int) []string { return keysForAnHour() },
@@ -108,21 +105,36 @@ func (w *suite) establishedNode(ctx context.Context, b build, issuers int) (*clu
 	return c, nil
 }
 
-// settle runs a node until it has saved all that it derives from a newly filled store. It mostly waits
-// for the disk meanwhile, so its processor time would not show the end of that work.
+// keepOrRemove removes a folder of data, unless its marker says that it was filled recently.
+func keepOrRemove(dir, marker string) (kept bool, _ error) {
+	if filled, err := os.Stat(marker); err == nil && time.Since(filled.ModTime()) < keptFor {
+		return true, nil
+	}
+	return false, os.RemoveAll(dir)
+}
+
+// settle runs a node until it has saved all that it derives from a newly filled store.
 func (w *suite) settle(ctx context.Context, c *cluster.Cluster) error {
 	if err := c.Start(ctx, 0); err != nil {
 		return err
 	}
-	data := c.State().Nodes[0].DataDir
+	if err := w.awaitQuiet(ctx, c.State().Nodes[0].DataDir); err != nil {
+		return err
+	}
+	wait.For(ctx, runIn*w.Interval)
+	return c.Stop(0)
+}
+
+// awaitQuiet waits until a node has stopped writing to its data. It mostly waits for the disk meanwhile,
+// so its processor time would not show the end of that work.
+func (w *suite) awaitQuiet(ctx context.Context, data string) error {
 	quiet := quietFor * w.Interval
 	for began := time.Now(); wait.For(ctx, quiet) && time.Since(lastWrite(data)) < quiet; {
 		if time.Since(began) > settlesWithin {
 			return fmt.Errorf("the node is still writing after %v", settlesWithin)
 		}
 	}
-	wait.For(ctx, runIn*w.Interval)
-	return c.Stop(0)
+	return nil
 }
 
 // lastWrite returns when a node last wrote to its log or its feed.

@@ -60,7 +60,7 @@ func NewCommand() *cobra.Command {
 			"mirror-history has three daily budgets for each 100,000")
 	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
-		"assertions for the look-ups, and pictures at the node of the benchmarks pictures and uploads")
+		"assertions for the look-ups and statements-scale, and pictures for the benchmarks pictures and uploads")
 	cmd.Flags().IntVar(&options.Photographs, "photographs", options.Photographs,
 		"files that archive signs and uploads checks; archive-scale signs as many, and then ten times as many")
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers,
@@ -71,13 +71,14 @@ func NewCommand() *cobra.Command {
 		"stores of the benchmark events; postgres needs --store-url")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
-	cmd.Flags().StringVar(&options.Keep, "keep", "", "a folder in which restart keeps its data for further runs")
+	cmd.Flags().StringVar(&options.Keep, "keep", "", "a folder in which restart and statements-scale keep their data")
 	cmd.Flags().StringVar(&options.Profiles, "profiles", "",
 		"write CPU profiles of verification, submissions, ingestion and look-ups into this folder")
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
 		"an empty PostgreSQL database, for the benchmarks events, postgres and table")
 	cmd.Flags().StringVar(&options.Against, "against", "",
-		"another build of mir, for the benchmarks builds, events, join-…, restart, rotations and traffic-scale")
+		"another build of mir, for the benchmarks builds, events, join-…, restart, rotations, "+
+			"statements-scale and traffic-scale")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), newCopiesCommand())
 	return cmd
 }
