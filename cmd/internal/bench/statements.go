@@ -69,7 +69,7 @@ func benchStatements(ctx context.Context, w *suite) (_ []Measurement, err error)
 		}
 		all = append(all, rates...)
 	}
-	uncached, err := nodes[0].timeUncached(ctx)
+	uncached, err := w.timeUncached(ctx, nodes[0])
 	all = append(all, uncached...)
 	for i := range all {
 		all[i].Name = fmt.Sprintf("%d statements: %s", w.Assertions, all[i].Name)
@@ -274,7 +274,7 @@ func (w *suite) compareStatements(ctx context.Context, nodes [2]*statementsNode)
 
 // timeUncached compares single proved look-ups whose scratch files have just been dropped from the
 // system's cache with the same look-ups repeated. The store stays cached.
-func (n *statementsNode) timeUncached(ctx context.Context) ([]Measurement, error) {
+func (w *suite) timeUncached(ctx context.Context, n *statementsNode) ([]Measurement, error) {
 	var cached, uncached []float64
 	timed := func(i int, times *[]float64) error {
 		began := time.Now()
@@ -286,7 +286,8 @@ func (n *statementsNode) timeUncached(ctx context.Context) ([]Measurement, error
 		if err := errors.Join(timed(i, new([]float64)), timed(i, &cached)); err != nil {
 			return nil, err
 		}
-		if evictScratch(n.node().PID) != nil { // only root on Linux may do that
+		if err := evictScratch(n.node().PID); err != nil {
+			w.print("  proofs without a cache are left out, because only root on Linux can measure them: %v", err)
 			return nil, nil
 		}
 		if err := timed(i, &uncached); err != nil {
