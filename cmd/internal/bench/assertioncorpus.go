@@ -120,21 +120,25 @@ func (c *assertionCorpus) payload(n int) (protocol.AssertionPayload, *corpusIssu
 	about := i/blockAssertions*blockArtifacts + at
 	issuer := &c.issuers[(spread(about, "issuer")+uint64(nth)*7)%uint64(len(c.issuers))]
 	types := typesOf[nth]
+	kind := types[spread(about, "type")%uint64(len(types))]
+	return payloadAbout(about, kind, issuer.record.ID, c.time(n)), issuer
+}
+
+// payloadAbout returns what `mir assert` signs about artifact a, which includes its type and size.
+func payloadAbout(a int, kind protocol.AssertionType, issuer string, at time.Time) protocol.AssertionPayload {
 	return protocol.AssertionPayload{
-		Artifact: artifact(about), Type: types[spread(about, "type")%uint64(len(types))], IssuerID: issuer.record.ID,
-		Timestamp: c.time(n).Format(time.RFC3339Nano),
-	}, issuer
+		Artifact: artifact(a), Type: kind, IssuerID: issuer, Timestamp: at.UTC().Format("2006-01-02T15:04:05.000Z"),
+		MimeType: "image/jpeg", ByteSize: new(spread(a, "size") % (64 << 20)),
+	}
 }
 
 // time is when the n-th assertion was made: one a second.
 func (c *assertionCorpus) time(n int) time.Time { return c.start.Add(time.Duration(n) * time.Second) }
 
-// metadata returns what most tools send: the file's name, type and size, and a label.
+// metadata returns what most tools send: the file's name, a label and tags.
 func metadata(n int, label string) *protocol.AssertionMetadata {
-	size := spread(n, "size") % (64 << 20)
-	name := fmt.Sprintf("IMG_%05d.jpg", n%100_000)
 	return &protocol.AssertionMetadata{
-		DisplayName: label, OriginalFilename: name, ArtifactMimeType: "image/jpeg", ArtifactByteSize: &size,
+		DisplayName: label, OriginalFilename: fmt.Sprintf("IMG_%05d.jpg", n%100_000),
 		Tags: []string{"press-release", "official"},
 	}
 }

@@ -154,6 +154,12 @@ func assertionLookUps(requests int) []work {
 			return get(fmt.Sprintf("/assertions?hash=%x%s", artifact(i%len(issuer.assertions)), parameters))
 		}
 	}
+	many := func(known, count int) work {
+		return work{
+			name: fmt.Sprintf("POST /assertions/lookup of %d, %d known", batchHashes, known), count: max(count, 1),
+			do: asIssuer(found, func(issuer *remoteIssuer, i int) []byte { return issuer.lookUpMany(i, known) }),
+		}
+	}
 	return []work{
 		{name: "GET /assertions?hash=", count: requests, do: asIssuer(found, byHash(""))},
 		{
@@ -172,10 +178,8 @@ func assertionLookUps(requests int) []work {
 				return get("/assertions/" + issuer.assertions[i%len(issuer.assertions)])
 			}),
 		},
-		{
-			name:  fmt.Sprintf("POST /assertions/lookup of %d, %d known", batchHashes, fewKnown),
-			count: max(requests/4, 1), do: asIssuer(found, (*remoteIssuer).lookUpMany),
-		},
+		many(fewKnown, requests/4),
+		many(batchHashes, requests/batchesShare),
 	}
 }
 

@@ -138,10 +138,7 @@ func (w *suite) fillNewsroom(ctx context.Context, n *newsroom, to *store.Store, 
 		return err
 	}
 	assertion := func(i int) (protocol.Record, error) {
-		payload := protocol.AssertionPayload{
-			Artifact: artifact(i), Type: protocol.IssuedBy, IssuerID: n.issuer.record.ID,
-			Timestamp: corpus.time(i).Format(time.RFC3339),
-		}
+		payload := payloadAbout(i, protocol.IssuedBy, n.issuer.record.ID, corpus.time(i))
 		title := fmt.Sprintf("Photo %d", i)
 		if i < fewListed {
 			payload.Type, title = protocol.NotIssuedBy, fmt.Sprintf("Denial %d", i)

@@ -147,9 +147,7 @@ func (w *suite) storePictures(ctx context.Context, node cluster.Node) (err error
 		codes := protocol.ContentCodePayload{Artifact: artifact(n), IssuerID: issuer.ID, Timestamp: at}
 		switch i % recordsOfPicture {
 		case 0:
-			p := protocol.AssertionPayload{
-				Artifact: artifact(n), Type: protocol.IssuedBy, IssuerID: issuer.ID, Timestamp: at,
-			}
+			p := payloadAbout(n, protocol.IssuedBy, issuer.ID, corpus.time(n))
 			return record(protocol.NewAssertion(p.Encode(), issuer.Keys[0].Fingerprint, unverified, metadata(n, "Photo")))
 		case 1:
 			codes.Code = codesOfPicture(n)[0]

@@ -59,9 +59,7 @@ func newRemoteSigner(ctx context.Context, node cluster.Node, name string) (*remo
 
 // assertion signs an assertion about artifact(i), and builds the request that submits it.
 func (s *remoteSigner) assertion(i int, kind protocol.AssertionType) (id string, request []byte) {
-	payload := protocol.AssertionPayload{
-		Artifact: artifact(i), Type: kind, IssuerID: s.id, Timestamp: time.Now().UTC().Format(time.RFC3339),
-	}
+	payload := payloadAbout(i, kind, s.id, time.Now())
 	signed := payload.Encode()
 	body, _ := json.Marshal(client.Signed{Payload: string(signed), Signature: ed25519.Sign(s.key, signed)})
 	return protocol.AssertionID(sha256.Sum256(signed)), post("/assertions", body, "x-api-key: "+s.apiKey)
@@ -89,13 +87,13 @@ func newRemoteIssuer(ctx context.Context, node cluster.Node, assertions int) (*r
 	return issuer, err
 }
 
-// lookUpMany builds the i-th request for batchHashes files, of which fewKnown have assertions.
-func (r *remoteIssuer) lookUpMany(i int) []byte {
+// lookUpMany builds the i-th request for batchHashes files, of which so many have assertions.
+func (r *remoteIssuer) lookUpMany(i, known int) []byte {
 	hashes := make([]string, batchHashes)
 	for n := range hashes {
 		file := -1 - i*batchHashes - n // unknown
-		if n < fewKnown {
-			file = (i*fewKnown + n) % len(r.assertions)
+		if n < known {
+			file = (i*known + n) % len(r.assertions)
 		}
 		hashes[n] = fmt.Sprintf(`"%x"`, artifact(file))
 	}

@@ -33,9 +33,7 @@ func newSignedFile(issuer *corpusIssuer, n int, typ protocol.AssertionType) *sig
 		issuer: issuer, number: n, typ: typ, at: time.Now().UTC().Truncate(time.Millisecond),
 		dice: rand.New(rand.NewPCG(5, uint64(n))), //nolint:gosec // the same in every run
 	}
-	payload := protocol.AssertionPayload{
-		Artifact: artifact(n), Type: typ, IssuerID: issuer.record.ID, Timestamp: f.at.Format(time.RFC3339Nano),
-	}
+	payload := payloadAbout(n, typ, issuer.record.ID, f.at)
 	signed := payload.Encode()
 	f.id = protocol.AssertionID(sha256.Sum256(signed))
 	_, key, signature := f.sign(signed)
