@@ -54,14 +54,11 @@ func (s *Service) Edit(ctx context.Context, caller hosted.Caller, id [32]byte, p
 // checkContextUnsigned refuses an unsigned context if the payload has a signed one: readers only
 // see the signed one.
 func checkContextUnsigned(state *store.AssertionState) error {
-	if !state.HasTexts {
-		return nil
-	}
-	assertion, err := protocol.ParseAssertion(state.Raw)
+	signed, err := shownPayload(state, nil)
 	if err != nil {
 		return err
 	}
-	return contextSigned(&assertion.Payload)
+	return contextSigned(&signed)
 }
 
 // contextSigned returns the refusal of an unsigned context if the payload has a signed one, else

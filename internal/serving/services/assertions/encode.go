@@ -15,9 +15,6 @@ import (
 // limit, answers are equal on all nodes that mirror in time.
 const seenLate = 24 * time.Hour
 
-// noTexts is a payload without optional members.
-var noTexts protocol.AssertionPayload
-
 // appendAssertion writes the signed and unsigned data of an assertion, up to its key's fingerprint.
 func appendAssertion(b []byte, a *store.AssertionState, withheld *client.Withheld) ([]byte, error) {
 	signed, err := shownPayload(a, withheld)
@@ -45,7 +42,7 @@ func appendAssertion(b []byte, a *store.AssertionState, withheld *client.Withhel
 	b = append(append(b, `,"signed":{"timestamp":"`...), a.Timestamp...)
 	b = append(b, '"')
 	if a.HasTexts {
-		b = appendSigned(b, signed)
+		b = appendSigned(b, &signed)
 	}
 	b = append(b, `},"metadata":`...)
 	if a.Metadata == nil {

@@ -32,21 +32,16 @@ func withoutText(a *store.AssertionState, withheld *client.Withheld) *store.Asse
 	return &shown
 }
 
-// shownPayload returns the optional members of a payload that answers may have. Most assertions
-// have none, and their payload is not parsed. The notice may be nil.
-func shownPayload(a *store.AssertionState, withheld *client.Withheld) (*protocol.AssertionPayload, error) {
+// shownPayload returns the optional members of a payload that answers may have. The notice may be nil.
+func shownPayload(a *store.AssertionState, withheld *client.Withheld) (protocol.AssertionPayload, error) {
 	if !a.HasTexts {
-		return &noTexts, nil
+		return protocol.AssertionPayload{}, nil
 	}
-	record, err := protocol.ParseAssertion(a.Raw)
-	if err != nil {
-		return nil, err
-	}
-	signed := &record.Payload
+	signed, err := optionalMembers(a.Raw)
 	if withheld != nil {
 		signed.Scope, signed.Context, signed.MimeType = "", "", ""
 	}
-	return signed, nil
+	return signed, err
 }
 
 // appendWithheld writes a notice as a member, and nothing for nil.
