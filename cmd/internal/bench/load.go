@@ -2,6 +2,7 @@ package bench
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,8 @@ type load struct {
 	request     func(i int) []byte // the i-th request, whole; it keeps the connection alive
 	want        int                // the status that each answer must have; 0: any
 	total       int                // how many requests in all
-	// whole reports whether the answer to the i-th request has what it must. It may be nil.
+	// whole reports whether the answer to the i-th request has what it must. It must not keep
+	// the answer, and may be nil.
 	whole func(i int, answer []byte) bool
 	// enough ends the load early, once it reports true after an answer. It may be nil.
 	enough func() bool
@@ -71,6 +73,7 @@ func (l load) connection(ctx context.Context, next *atomic.Int64) ([]time.Durati
 	defer stop()
 	reader := bufio.NewReaderSize(connection, 64<<10)
 	var times []time.Duration
+	var buffer bytes.Buffer
 	for {
 		i := int(next.Add(1) - 1)
 		if i >= l.total || ctx.Err() != nil {
@@ -84,10 +87,12 @@ func (l load) connection(ctx context.Context, next *atomic.Int64) ([]time.Durati
 		if err != nil {
 			return nil, err
 		}
-		body, err := io.ReadAll(answer.Body)
+		buffer.Reset()
+		_, err = buffer.ReadFrom(answer.Body)
 		if err = errors.Join(err, answer.Body.Close()); err != nil {
 			return nil, err
 		}
+		body := buffer.Bytes()
 		wrongStatus := l.want != 0 && answer.StatusCode != l.want
 		if wrongStatus || (l.whole != nil && !l.whole(i, body)) {
 			return nil, fmt.Errorf("request %d was answered %s: %.1000s", i, answer.Status, body)
