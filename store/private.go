@@ -300,6 +300,7 @@ func (s *Store) privatePage(
 			claims = db.ShelfAbout(from, s.subjectMark(c.subject))
 		}
 		last, read := from.At, 0
+		var seen privatedb.Claim // a filter may pass over thousands, so only those of the page are copied
 		for key, value := range claims {
 			if c.after && key == from {
 				continue
@@ -311,11 +312,14 @@ func (s *Store) privatePage(
 				reached = last
 				break
 			}
-			claim, err := privatedb.Decode(key, value)
-			if err != nil {
+			if err := seen.Peek(key, value); err != nil {
 				return err
 			}
-			if (c.domain == "" || claim.Host() == c.domain) && (c.typ == "" || string(claim.Type) == c.typ) {
+			if (c.typ == "" || string(seen.Type) == c.typ) && (c.domain == "" || seen.Host() == c.domain) {
+				claim, err := privatedb.Decode(key, value)
+				if err != nil {
+					return err
+				}
 				page = append(page, s.heldPrivate(claim))
 			}
 			last = key.At

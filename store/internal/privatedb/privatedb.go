@@ -267,15 +267,23 @@ func (db DB) Claim(key indexkey.Key) (*Claim, error) {
 
 // Decode reads the value of a claim's key. The error wraps ErrDamaged.
 func Decode(key indexkey.Key, value []byte) (*Claim, error) {
-	if len(value) <= protocol.SaltBytes {
-		return nil, ErrDamaged
-	}
-	value = bytes.Clone(value)
-	claim := &Claim{Salt: value[:protocol.SaltBytes:protocol.SaltBytes]}
-	if err := claim.Decode(key.At.Seq(), value[protocol.SaltBytes:], false); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
+	claim := new(Claim)
+	if err := claim.Peek(key, bytes.Clone(value)); err != nil {
+		return nil, err
 	}
 	return claim, nil
+}
+
+// Peek is [Decode] without a copy. The claim is good until the next call, or until the value is gone.
+func (c *Claim) Peek(key indexkey.Key, value []byte) error {
+	if len(value) <= protocol.SaltBytes {
+		return ErrDamaged
+	}
+	c.Salt = value[:protocol.SaltBytes:protocol.SaltBytes]
+	if err := c.Decode(key.At.Seq(), value[protocol.SaltBytes:], false); err != nil {
+		return fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	return nil
 }
 
 // Repack is [envelope.Repack] for a key and a value of [ClaimsBucket].
