@@ -195,3 +195,16 @@ func TestClosedLog(t *testing.T) {
 		})
 	}
 }
+
+func TestANewClaimWithoutAReceiptHasItsPosition(t *testing.T) {
+	f := newFixture(t)
+	f.submitted(t, 3)
+	claim := f.shop.claim(t)
+	bare := members(t, f.post(t, "/claims?receipts=false", string(claim.Raw())))
+	again := members(t, f.post(t, "/claims", string(claim.Raw())))
+	checkReceipt(t, again, "index", claim)
+	if bare["duplicate"] != false || bare["receipt"] != nil || bare["index"] != again["index"] ||
+		bare["origin"] != again["origin"] {
+		t.Errorf("with receipts=false, the answer is %v, want the position of %v without a receipt", bare, again)
+	}
+}

@@ -40,7 +40,7 @@ import (
 // ErrClosed, ErrInvalid, or the context's. After an error of the context the claim may be written
 // all the same; a repeated call shows it.
 func (s *Store) AppendClaim(ctx context.Context, claim *protocol.Claim, provenance Provenance) (Appended, error) {
-	return single(s.AppendClaims(ctx, []ClaimToAppend{{claim, provenance}}))
+	return single(s.AppendClaims(ctx, []ClaimToAppend{{Claim: claim, Provenance: provenance}}))
 }
 
 // AppendClaims is AppendClaim for up to MaxBatch claims in one transaction, with an answer for each
@@ -58,6 +58,7 @@ func (s *Store) AppendClaims(ctx context.Context, claims []ClaimToAppend) ([]App
 		if items[i], err = s.item(c.Claim, c.Provenance); err != nil {
 			return nil, err
 		}
+		items[i].noReceipt = c.NoReceipt
 	}
 	return s.appendEach(ctx, items)
 }
@@ -165,7 +166,7 @@ func (s *Store) appendRequest(ctx context.Context, r *request) ([]Appended, erro
 		if r.waitForResult {
 			ctx = context.WithoutCancel(ctx)
 		}
-		answer.err = s.prove(ctx, answer.appended, answer.treeAppend)
+		answer.err = s.prove(ctx, r.items, answer.appended, answer.treeAppend)
 	}
 	if answer.err != nil {
 		return nil, answer.err
@@ -216,14 +217,15 @@ func (s *Store) submit(ctx context.Context, r *request) answer {
 
 // prove makes the receipts of what was appended, in the caller's goroutine. Those of new entries
 // need no file.
-func (s *Store) prove(ctx context.Context, appended []Appended, added *treeAppend) error {
+func (s *Store) prove(ctx context.Context, items []item, appended []Appended, added *treeAppend) error {
 	local := s.logs.local.Load()
 	if local == nil {
 		return nil
 	}
 	for i := range appended {
 		a := &appended[i]
-		if a.Err != nil || !a.Record.Own {
+		isSpared := items[i].noReceipt && len(a.Record.Positions) == 1
+		if a.Err != nil || !a.Record.Own || isSpared {
 			continue
 		}
 		entry := protocol.Entry{IngestedAt: a.Record.IngestedAt, Kind: a.Record.Kind, Record: a.Record.RecordHash}
@@ -253,6 +255,7 @@ type item struct {
 	parsed    protocol.Record
 	relation  *relation // of assertions, revocations and edits; nil for others
 	fileName  *FileName // nil for none
+	noReceipt bool      // see ClaimToAppend
 }
 
 // item prepares a verified record, in the caller's goroutine: all callers wait for the committer.

@@ -205,7 +205,7 @@ func (t *transaction) append(i *item, a *Appended) error {
 	held, found, err := t.find(&i.known)
 	switch {
 	case found:
-		return t.appendHeld(i, &held, a)
+		return t.appendHeld(i, new(held), a) // a copy, so that only this rare case allocates
 	case err == nil:
 		return t.appendNew(i, a)
 	}

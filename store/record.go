@@ -32,6 +32,9 @@ type LogPosition = envelope.LogPosition
 type ClaimToAppend struct {
 	Claim      *protocol.Claim
 	Provenance Provenance
+	// NoReceipt saves the work for a receipt if no other log has the claim. The only position of its
+	// Record is then the one in the local log.
+	NoReceipt bool
 }
 
 // RecordToAppend is a verified record of any kind to append.
@@ -51,7 +54,7 @@ type Appended struct {
 	// Index is the index in the local log, if there is one.
 	Index uint64
 	// Receipt proves the entry in the local log; for a duplicate the first entry. Nil without a
-	// local log, and if Err is not nil.
+	// local log, if Err is not nil, and as ClaimToAppend.NoReceipt says.
 	Receipt *translog.Receipt
 	// Err is why this claim was not appended while others of the batch were: *ErasedError. Nil
 	// otherwise.

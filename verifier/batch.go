@@ -26,7 +26,7 @@ func (v *Verifier) VerifyBatch(ctx context.Context, claims []*protocol.Claim, p 
 	for range min(v.parallel, len(claims)) {
 		workers.Go(func() {
 			// A worker takes one claim at a time, so that a slow look-up holds up no other claim.
-			w := batchWorker{verifier: v}
+			w := batchWorker{verifier: v, keys: map[keyName]batchKey{}}
 			for i := next.Add(1) - 1; i < int64(len(claims)); i = next.Add(1) - 1 {
 				w.verify(ctx, claims[i], p, &outcomes[i])
 			}
@@ -42,7 +42,29 @@ func (v *Verifier) VerifyBatch(ctx context.Context, claims []*protocol.Claim, p 
 type batchWorker struct {
 	verifier   *Verifier
 	signatures hotkey.Batch
-	pending    []pendingClaim // one for each of the signatures
+	pending    []pendingClaim       // one for each of the signatures
+	keys       map[keyName]batchKey // those with tables that this batch has needed
+}
+
+type keyName struct{ domain, fingerprint string }
+
+type batchKey struct {
+	found protocol.FoundKey
+	key   *hotKey
+}
+
+// find looks a key up once for all its claims, as if they were verified at the same moment. A key
+// without a table is looked up each time, since its uses are counted until it earns one.
+func (w *batchWorker) find(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, signatureKey, error) {
+	name := keyName{domain, fingerprint}
+	if known, ok := w.keys[name]; ok {
+		return known.found, known.key, nil
+	}
+	found, key, err := w.verifier.find(ctx, domain, fingerprint)
+	if hot, ok := key.(*hotKey); ok {
+		w.keys[name] = batchKey{found, hot}
+	}
+	return found, key, err
 }
 
 // pendingClaim is a claim that has passed all steps but the last.
@@ -79,7 +101,7 @@ func (w *batchWorker) finishSingly() {
 		})
 		p.outcome.Verdict.Claim = p.claim
 	}
-	*w = batchWorker{verifier: w.verifier}
+	*w = batchWorker{verifier: w.verifier, keys: w.keys}
 }
 
 // begin verifies a claim, or leaves the end of its verification to finish.
@@ -88,7 +110,7 @@ func (w *batchWorker) begin(ctx context.Context, c *protocol.Claim, p Policy, o 
 		return
 	}
 	var key signatureKey
-	o.Verdict, key, o.Err = w.verifier.beforeSignature(ctx, c, p)
+	o.Verdict, key, o.Err = w.verifier.beforeSignature(ctx, c, p, w.find)
 	switch key := key.(type) {
 	case nil: // an earlier step has decided
 	case *hotKey:

@@ -142,7 +142,7 @@ func (v *Verifier) Verify(ctx context.Context, document []byte, p Policy) (Verdi
 // VerifyClaim verifies a parsed claim. It returns an error only if there is no verdict: usually a
 // *[protocol.UnreachableError], or the context's error.
 func (v *Verifier) VerifyClaim(ctx context.Context, c *protocol.Claim, p Policy) (Verdict, error) {
-	verdict, key, err := v.beforeSignature(ctx, c, p)
+	verdict, key, err := v.beforeSignature(ctx, c, p, v.find)
 	if key != nil {
 		verdict, err = v.bySignature(verdict, c, key)
 	}
@@ -150,16 +150,21 @@ func (v *Verifier) VerifyClaim(ctx context.Context, c *protocol.Claim, p Policy)
 	return verdict, err
 }
 
+// keyFinder returns a domain's key, as it is published and as it checks signatures.
+type keyFinder func(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, signatureKey, error)
+
 // beforeSignature takes a claim through step 6. It returns the key if only the signature remains to
 // be checked, and otherwise the final verdict or error.
-func (v *Verifier) beforeSignature(ctx context.Context, c *protocol.Claim, p Policy) (Verdict, signatureKey, error) {
+func (v *Verifier) beforeSignature(
+	ctx context.Context, c *protocol.Claim, p Policy, find keyFinder,
+) (Verdict, signatureKey, error) {
 	if refusal := p.checkDomain(c); refusal != nil {
 		return Verdict{}.rejected(refusal), nil, nil
 	}
 	if verdict, revoked := v.revokedVerdict(c.Host(), c.KeyFingerprint); revoked {
 		return verdict, nil, nil
 	}
-	found, key, err := v.find(ctx, c.Host(), c.KeyFingerprint)
+	found, key, err := find(ctx, c.Host(), c.KeyFingerprint)
 	if err != nil {
 		verdict, err := rejectedBy(err)
 		return verdict, nil, err

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strconv"
 	"time"
 
@@ -51,6 +52,7 @@ func (a *API) submitBatch(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	from.NoReceipts = !receipts
 	a.Intake.AcceptBatch(ctx, from, items)
 	a.writeResults(c, items, array, receipts)
 	return nil
@@ -136,7 +138,9 @@ func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts 
 		before, between, after, contentType = "", "\n", "\n", []string{"application/x-ndjson"}
 	}
 	ctx, client := c.Request.Context(), a.Wire.ClientKey(c)
-	body := append(make([]byte, 0, 400*len(items)+len(before)), before...)
+	buffer := wire.TakeBuffer()
+	defer wire.KeepBuffer(buffer)
+	body := append(slices.Grow((*buffer)[:0], 400*len(items)), before...)
 	var soonest wire.Problem
 	overBudget := 0
 	for i := range items {
@@ -164,7 +168,8 @@ func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts 
 	}
 	a.Limit.Pacer.Refused(client, overBudget)
 	soonest.SetRetryAfter(c.Writer.Header())
-	wire.WriteBody(c, http.StatusOK, contentType, append(body, after...))
+	*buffer = append(body, after...)
+	wire.WriteBody(c, http.StatusOK, contentType, *buffer)
 }
 
 func appendStatus(b []byte, status int) []byte {

@@ -29,6 +29,7 @@ func (a *API) submitClaim(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	from.NoReceipts = !receipts
 	item, err := a.Intake.Accept(c.Request.Context(), from, claim)
 	if err != nil {
 		return err

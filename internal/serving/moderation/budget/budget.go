@@ -157,10 +157,11 @@ func (l *Ledger) Check(c Charge) error {
 	share := l.shareOf(c)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.isPaid(c) {
+	who := l.choosePayer(c, share)
+	if l.fits(who, c) || l.isPaid(c) { // neither needs the clock, since a new day only makes more room
 		return nil
 	}
-	return l.check(l.choosePayer(c, share), c)
+	return l.check(who, c)
 }
 
 // Spend counts a verified record that is about to be stored. If the record does not fit, Spend counts

@@ -126,6 +126,8 @@ type Sender struct {
 	// Private makes new events private ones, and Run names the run that they belong to, if any.
 	Private bool
 	Run     string
+	// NoReceipts says that the sender wants none, so that new public claims need not get any.
+	NoReceipts bool
 }
 
 // Item is a claim and the answer to it.
@@ -138,7 +140,7 @@ type Item struct {
 	// These are set for a claim that was accepted.
 	Record    store.Record
 	Duplicate bool              // the claim had been stored before
-	Receipt   *translog.Receipt // nil at a node without a local log
+	Receipt   *translog.Receipt // nil at a node without a local log; see also Sender.NoReceipts
 	Salt      []byte            // of a private event's commitment; nil for a public claim
 	// Key is set for a claim that was already known, since its key may have ended after it was verified,
 	// and for a new one whose key has been reported as stolen.
@@ -378,7 +380,7 @@ func (r *request) append(ctx context.Context) (stored int) {
 	}
 	claims := make([]store.ClaimToAppend, len(items))
 	for i, item := range items {
-		claims[i] = store.ClaimToAppend{Claim: item.Claim, Provenance: item.provenance}
+		claims[i] = store.ClaimToAppend{Claim: item.Claim, Provenance: item.provenance, NoReceipt: r.from.NoReceipts}
 	}
 	if r.from.Private {
 		return r.appendPrivate(ctx, items, claims)
