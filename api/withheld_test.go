@@ -89,7 +89,8 @@ func (p *publisher) waysOut(t *testing.T, id, hash string) map[string]string {
 	}
 	for name, target := range map[string]string{
 		"look-up": "/assertions?hash=" + hash, "ranked": "/assertions?hash=" + hash + "&issuer=" + p.id,
-		"list": "/issuers/" + p.id + "/assertions", "proof": "/assertions/" + id,
+		"with records": "/assertions?records=true&hash=" + hash,
+		"list":         "/issuers/" + p.id + "/assertions", "proof": "/assertions/" + id,
 		"page of the file": "/a/" + hash, "page of the assertion": "/a/" + id,
 		"tail": fmt.Sprintf("/mirror/%x/tail?start=0", origin),
 	} {

@@ -43,7 +43,7 @@ func TestArchives(t *testing.T) {
 		{"wider", testWiderOptions}, {"narrower", testNarrowerOptions}, {"widersite", testWiderOptionsOnASite},
 		{"widerasks", testWiderOptionsAsk}, {"named", testNamedFilesAreChecked}, {"alike", testNamedFilesLookAsAlone},
 		{"many", testManyNamedFiles}, {"meanwhile", testEditDuringARun}, {"overlap", testOverlappingSources},
-		{"overlapasks", testOverlapAsks}, {"renamed", testRenamedExclusion},
+		{"overlapasks", testOverlapAsks}, {"renamed", testRenamedExclusion}, {"lookups", testManyLookups},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}

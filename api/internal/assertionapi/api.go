@@ -30,9 +30,11 @@ type Lookups interface {
 	AppendChanges(ctx context.Context, dst []byte, limit int, cursor string) ([]byte, error)
 }
 
-// Reader appends one assertion, a page of an issuer's assertions, or the answer to a write.
+// Reader appends one assertion, the records of several, a page of an issuer's assertions, or the
+// answer to a write.
 type Reader interface {
 	AppendGet(ctx context.Context, dst []byte, id [32]byte, caller *hosted.Caller) ([]byte, error)
+	AppendRecords(ctx context.Context, dst []byte, ids []string, room int) ([]byte, error)
 	AppendList(ctx context.Context, dst []byte, issuerID string, limit int, cursor string,
 		caller *hosted.Caller) ([]byte, error)
 	AppendWritten(ctx context.Context, dst []byte, w *assertions.Written) ([]byte, error)

@@ -67,7 +67,7 @@ func At(ctx context.Context, node gather.Node, nodeURL string, q Question, exact
 		r.Found, r.SearchErr = q.File.Ask(ctx, node, q.Hash, q.Filter)
 		r.Answer = r.Found.Weigh(exact, q.Filter)
 	}
-	return r, verify.Answer(ctx, node, q.Domains, r.Answer, r.Found.Queries)
+	return r, verify.Answer(ctx, node, q.Domains, r.Answer, r.Found.Queries, exact.Records)
 }
 
 // Reply returns a value with what package nearby needs to decide whether another node should be asked.

@@ -61,14 +61,22 @@ func (c *check) recordsOf(ctx context.Context, id string, f *findings) (_ *fetch
 	return records, nil
 }
 
-func (c *check) fetch(ctx context.Context, id string) (*fetched, error) {
+// proofOf asks for an assertion's proof, unless that came with the answer.
+func (c *check) proofOf(ctx context.Context, id string) (*client.Proof, error) {
+	if proof, supplied := c.supplied[id]; supplied {
+		return &proof, nil
+	}
 	var answer struct {
 		Proof client.Proof `json:"proof"`
 	}
-	if err := c.get(ctx, client.Request{Path: "/assertions/" + id}, &answer); err != nil || answer.Proof.Record == "" {
+	return &answer.Proof, c.get(ctx, client.Request{Path: "/assertions/" + id}, &answer)
+}
+
+func (c *check) fetch(ctx context.Context, id string) (*fetched, error) {
+	proof, err := c.proofOf(ctx, id)
+	if err != nil || proof.Record == "" {
 		return nil, err
 	}
-	proof := &answer.Proof
 	assertion, err := protocol.ParseAssertion([]byte(proof.Record))
 	if err != nil || assertion.ID() != id {
 		return nil, altered("the node's record is not that of the assertion")

@@ -45,9 +45,10 @@ type Node interface {
 
 // check is the verification of one answer.
 type check struct {
-	node    Node
-	answer  *position.Answer
-	queries []*iscc.Query
+	node     Node
+	answer   *position.Answer
+	queries  []*iscc.Query
+	supplied map[string]client.Proof // by assertion
 
 	published    map[string]func() publishedKeys // by domain
 	proofs       map[string]*fetched             // by assertion
@@ -67,12 +68,16 @@ type findings struct {
 func (f *findings) lacks(reason position.Unverified) { f.gap = cmp.Or(f.gap, reason) }
 
 // Answer sets Verified or Unverified in each statement that an answer shows, relates or counts. The queries
-// are those of any search for copies. If domains is nil, no domain is asked. An answer without such
-// statements causes no request. The error wraps [ErrAltered], or says that the node is down or busy.
-func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer, queries []*iscc.Query) error {
+// are those of any search for copies. If domains is nil, no domain is asked. supplied has the records that
+// the node has sent with its answer, and may be nil. An answer without such statements causes no
+// request. The error wraps [ErrAltered], or says that the node is down or busy.
+func Answer(
+	ctx context.Context, node Node, domains *Domains, a *position.Answer, queries []*iscc.Query,
+	supplied map[string]client.Proof,
+) error {
 	statements := position.Mentioned(a)
 	c := &check{
-		node: node, answer: a, queries: queries, published: map[string]func() publishedKeys{},
+		node: node, answer: a, queries: queries, supplied: supplied, published: map[string]func() publishedKeys{},
 		proofs: map[string]*fetched{}, endorsements: map[string][]endorsement{},
 		keys: map[string]*protocol.IssuerKey{},
 	}

@@ -57,12 +57,14 @@ func (a *artifact) question(cmd *cobra.Command, domains *verify.Domains) check.Q
 // askBest answers a question at the best of the named nodes. batched is the only node's answer about the hash
 // if that has come in a batch, and otherwise nil. If the search for copies has failed, there may be both an
 // error and an answer about the exact file.
-func askBest(cmd *cobra.Command, node *cli.Client, q *artifact, question check.Question, batched *lookup) (*lookup, error) {
+func askBest(
+	cmd *cobra.Command, node *cli.Client, q *artifact, question check.Question, files *asker, batched *lookup,
+) (*lookup, error) {
 	var onlyExact *lookup
 	best, err := cli.AskAny(node, func(one *cli.Client) (none nearby.Reply[*lookup], _ error) {
 		l := batched
 		if l == nil {
-			answers, err := askFiltered(one, []*artifact{q}, question.Filter)
+			answers, err := files.ask(one, []*artifact{q}, question.Filter)
 			if err != nil {
 				return none, err
 			}
@@ -111,6 +113,9 @@ type searchMembers struct {
 
 // printJSON prints the node's answers as one object, and adds what was worked out here.
 func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
+	if err := l.leaveOutRecords(); err != nil {
+		return cli.WrongAnswer("%w", err)
+	}
 	var search *searchMembers
 	if l.copies.Raw != nil {
 		if err := json.Unmarshal(l.copies.Raw, &search); err != nil {

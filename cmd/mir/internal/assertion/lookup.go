@@ -165,11 +165,12 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 	signed := newSignedChecker(cmd, node)
 	defer signed.close()
 	nothing, first, several := false, "", len(questions) > 1
+	files := &asker{wantRecords: several}
 	var batch []lookup
 	var coverage *client.Coverage
 	for i, q := range questions {
 		if len(batch) == 0 {
-			if batch, err = askBatch(node, questions[i:], filter); err != nil {
+			if batch, err = askBatch(node, questions[i:], filter, files); err != nil {
 				return err
 			}
 		}
@@ -179,7 +180,7 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		}
 		question := q.question(cmd, domains)
 		question.Filter = filter
-		answer, failed := askBest(cmd, node, q, question, batched)
+		answer, failed := askBest(cmd, node, q, question, files, batched)
 		if failed != nil && cli.WantsJSON(cmd) {
 			return failed
 		}
@@ -232,11 +233,11 @@ func noteSource(cmd *cobra.Command, node *cli.Client, coverage *client.Coverage,
 
 // askBatch asks about the hashes of the next files in one request. It returns no answers if there is only one
 // file, or no API key that the node accepts: the files are then asked about one by one, as anyone can.
-func askBatch(node *cli.Client, questions []*artifact, filter client.Filter) ([]lookup, error) {
+func askBatch(node *cli.Client, questions []*artifact, filter client.Filter, files *asker) ([]lookup, error) {
 	if len(questions) == 1 || node.APIKey == "" {
 		return nil, nil
 	}
-	answers, err := askFiltered(node, questions[:min(len(questions), client.MaxHashes)], filter)
+	answers, err := files.ask(node, questions[:min(len(questions), client.MaxHashes)], filter)
 	if err != nil && node.APIKey == "" { // the client drops a key that is refused
 		return nil, nil
 	}
@@ -246,15 +247,19 @@ func askBatch(node *cli.Client, questions []*artifact, filter client.Filter) ([]
 // askAbout returns the answers about files, in their order. One file needs no API key; several in
 // one request do.
 func askAbout(node *cli.Client, questions []*artifact) ([]lookup, error) {
-	return askFiltered(node, questions, client.Filter{})
+	return askFiltered(node, questions, client.Filter{}, false)
 }
 
-// askFiltered is askAbout for the issuers that the filter selects.
-func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) ([]lookup, error) {
+// askFiltered is askAbout for the issuers that the filter selects, optionally with their records.
+func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter, records bool) ([]lookup, error) {
 	answers := make([]lookup, len(questions))
+	query, batchPath := url.Values{"hash": {questions[0].hash}}, "/assertions/lookup"
+	if records {
+		query.Set("records", "true")
+		batchPath += "?records=true"
+	}
 	if len(questions) == 1 {
-		query := lookupfilter.Filter(filter).AddTo(url.Values{"hash": {questions[0].hash}})
-		answer, _, err := cli.Get[lookup](node, "/assertions?"+query.Encode())
+		answer, _, err := cli.Get[lookup](node, "/assertions?"+lookupfilter.Filter(filter).AddTo(query).Encode())
 		if err != nil {
 			return nil, err
 		}
@@ -265,9 +270,10 @@ func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) 
 			hashes[i] = q.hash
 		}
 		batch, _, err := cli.Send[struct {
-			Results  map[string]lookup `json:"results" answer:"required"`
-			Coverage json.RawMessage   `json:"coverage"`
-		}](node, http.MethodPost, "/assertions/lookup", struct {
+			Results  map[string]lookup       `json:"results" answer:"required"`
+			Coverage json.RawMessage         `json:"coverage"`
+			Records  map[string]client.Proof `json:"records"`
+		}](node, http.MethodPost, batchPath, struct {
 			Hashes []string `json:"hashes"`
 			lookupfilter.Filter
 		}{hashes, lookupfilter.Filter(filter)})
@@ -279,6 +285,7 @@ func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) 
 			if err := answers[i].addCoverage(batch.Coverage); err != nil {
 				return nil, cli.WrongAnswer("its coverage is malformed")
 			}
+			answers[i].Records = batch.Records
 		}
 	}
 	for i, q := range questions {

@@ -96,7 +96,7 @@ func questionToProve(cmd *cobra.Command, node *cli.Client, about *artifact) (sha
 	if about.remote || !scan.Has(about.mime) {
 		return sharelink.Question{ID: about.hash}, nil
 	}
-	found, err := askBest(cmd, node, about, about.question(cmd, nil), nil)
+	found, err := askBest(cmd, node, about, about.question(cmd, nil), new(asker), nil)
 	if err != nil {
 		return sharelink.Question{}, err
 	}

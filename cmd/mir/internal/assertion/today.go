@@ -50,7 +50,7 @@ func (c *signedChecker) askToday(hash string, link sharelink.Question) provedFil
 	file.link = link
 	domains, err := keyLookup(c.cmd)
 	if err == nil {
-		file.answer, err = askBest(c.cmd, c.node, file.artifact, file.question(c.cmd, domains), nil)
+		file.answer, err = askBest(c.cmd, c.node, file.artifact, file.question(c.cmd, domains), new(asker), nil)
 	}
 	if err != nil && link.String() != hash && cli.FaultOf(err).Refusal != nil {
 		// A node that lacks a statement in the question may still know something about the file.

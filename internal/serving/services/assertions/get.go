@@ -24,7 +24,7 @@ func (s *Service) AppendGet(ctx context.Context, dst []byte, id [32]byte, caller
 	if err != nil {
 		return dst, err
 	}
-	proof, err := s.proofOf(ctx, state)
+	proof, err := s.proofOf(ctx, state, s.proved)
 	if err != nil {
 		return dst, err
 	}
@@ -49,19 +49,24 @@ func (s *Service) known(ctx context.Context, id [32]byte) (*store.AssertionState
 	return state, err
 }
 
+// prover returns a record as a proof has it.
+type prover func(ctx context.Context, raw []byte, hash [32]byte) (*client.ProvenRecord, error)
+
 // proofOf returns the records that prove an assertion, as far as the node may hand them out.
-func (s *Service) proofOf(ctx context.Context, state *store.AssertionState) (client.Proof, error) {
+func (s *Service) proofOf(ctx context.Context, state *store.AssertionState, prove prover) (client.Proof, error) {
 	if notice := s.withheld.Assertion(state.IDHash, state.Issuer); notice != nil {
 		return client.Proof{}, &withholding.Error{Notice: notice}
 	}
-	proof, err := s.collectProof(ctx, state)
+	proof, err := s.collectProof(ctx, state, prove)
 	s.leaveOutWithheld(&proof, state)
 	return proof, err
 }
 
-// collectProof collects the records that prove an assertion, with their receipts.
-func (s *Service) collectProof(ctx context.Context, state *store.AssertionState) (proof client.Proof, err error) {
-	own, err := s.proved(ctx, state.Raw, state.RecordHash)
+// collectProof collects the records that prove an assertion.
+func (s *Service) collectProof(
+	ctx context.Context, state *store.AssertionState, prove prover,
+) (proof client.Proof, err error) {
+	own, err := prove(ctx, state.Raw, state.RecordHash)
 	if err != nil {
 		return proof, err
 	}
@@ -71,26 +76,26 @@ func (s *Service) collectProof(ctx context.Context, state *store.AssertionState)
 		return proof, err
 	}
 	if err == nil {
-		of, err := s.proved(ctx, issuer.Raw(), issuer.RecordHash())
+		of, err := prove(ctx, issuer.Raw(), issuer.RecordHash())
 		if err != nil {
 			return proof, err
 		}
 		proof.Issuer, proof.IssuerReceipt, proof.Migration = of.Record, of.Receipt, migration
 	}
 	if r := state.Revocation; r != nil {
-		if proof.Revocation, err = s.proved(ctx, r.Raw, r.RecordHash); err != nil {
+		if proof.Revocation, err = prove(ctx, r.Raw, r.RecordHash); err != nil {
 			return proof, err
 		}
 	}
 	if r := state.Reported; r != nil {
-		if proof.ReportedRevocation, err = s.proved(ctx, r.Raw, r.RecordHash); err != nil {
+		if proof.ReportedRevocation, err = prove(ctx, r.Raw, r.RecordHash); err != nil {
 			return proof, err
 		}
 	}
 	if state.Revocation != nil && state.SupersededBy != nil {
 		successor, err := s.held(ctx, *state.SupersededBy)
 		if err == nil && successor != nil {
-			proof.Successor, err = s.proved(ctx, successor.Raw, successor.RecordHash)
+			proof.Successor, err = prove(ctx, successor.Raw, successor.RecordHash)
 		}
 		if err != nil {
 			return proof, err
@@ -101,7 +106,7 @@ func (s *Service) collectProof(ctx context.Context, state *store.AssertionState)
 	}
 	edit, err := s.store.Record(ctx, state.MetadataRecord)
 	if err == nil {
-		proof.Metadata, err = s.proved(ctx, edit.Raw, edit.RecordHash)
+		proof.Metadata, err = prove(ctx, edit.Raw, edit.RecordHash)
 	}
 	return proof, err
 }

@@ -135,7 +135,7 @@ func (s *Service) Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (
 	}
 	if notice := proven.Assertion.Withheld; notice != nil {
 		proven.Proof.Withheld = notice
-	} else if proven.Proof, err = s.proofOf(ctx, state); err != nil {
+	} else if proven.Proof, err = s.proofOf(ctx, state, s.proved); err != nil {
 		return nil, err
 	}
 	kept, err := s.privateOf(ctx, id, state.Artifact, string(state.Issuer), caller)
