@@ -168,8 +168,9 @@ func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts 
 	}
 	a.Limit.Pacer.Refused(client, overBudget)
 	soonest.SetRetryAfter(c.Writer.Header())
-	*buffer = append(body, after...)
-	wire.WriteBody(c, http.StatusOK, contentType, *buffer)
+	body = append(body, after...)
+	wire.WriteBody(c, http.StatusOK, contentType, body)
+	*buffer = body
 }
 
 func appendStatus(b []byte, status int) []byte {

@@ -12,8 +12,8 @@ import (
 // AppendRecords appends an object that has, by their IDs, the proofs of some assertions without their
 // receipts. It ends with the proof that fills the room, which is in bytes. It also leaves out the
 // assertions that are unknown, withheld or damaged, for which [Service.AppendGet] gives the reason.
-func (s *Service) AppendRecords(ctx context.Context, dst []byte, ids []string, room int) ([]byte, error) {
-	b := append(dst, '{')
+func (s *Service) AppendRecords(ctx context.Context, b []byte, ids []string, room int) ([]byte, error) {
+	b = append(b, '{')
 	start := len(b)
 	written := make(map[string]bool)
 	for _, id := range ids {
@@ -25,7 +25,7 @@ func (s *Service) AppendRecords(ctx context.Context, dst []byte, ids []string, r
 			continue
 		}
 		if err != nil {
-			return dst, err
+			return b, err
 		}
 		if proof.Record == "" {
 			continue
