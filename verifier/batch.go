@@ -26,7 +26,7 @@ func (v *Verifier) VerifyBatch(ctx context.Context, claims []*protocol.Claim, p 
 	for range min(v.parallel, len(claims)) {
 		workers.Go(func() {
 			// A worker takes one claim at a time, so that a slow look-up holds up no other claim.
-			w := batchWorker{verifier: v, keys: map[keyName]batchKey{}}
+			w := batchWorker{verifier: v, keys: map[keyName]protocol.FoundKey{}}
 			for i := next.Add(1) - 1; i < int64(len(claims)); i = next.Add(1) - 1 {
 				w.verify(ctx, claims[i], p, &outcomes[i])
 			}
@@ -42,28 +42,25 @@ func (v *Verifier) VerifyBatch(ctx context.Context, claims []*protocol.Claim, p 
 type batchWorker struct {
 	verifier   *Verifier
 	signatures hotkey.Batch
-	pending    []pendingClaim       // one for each of the signatures
-	keys       map[keyName]batchKey // those with tables that this batch has needed
+	pending    []pendingClaim                // one for each of the signatures
+	keys       map[keyName]protocol.FoundKey // those that this batch has needed
 }
 
 type keyName struct{ domain, fingerprint string }
 
-type batchKey struct {
-	found protocol.FoundKey
-	key   *hotKey
-}
-
-// find looks a key up once for all its claims, as if they were verified at the same moment. A key
-// without a table is looked up each time, since its uses are counted until it earns one.
+// find looks a key up once for all its claims, as if they were verified at the same moment. Each use still
+// counts towards a table for the key.
 func (w *batchWorker) find(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, signatureKey, error) {
 	name := keyName{domain, fingerprint}
-	if known, ok := w.keys[name]; ok {
-		return known.found, known.key, nil
+	found, known := w.keys[name]
+	if !known {
+		var err error
+		if found, err = w.verifier.source.FindKey(ctx, domain, fingerprint); err != nil {
+			return found, nil, err
+		}
+		w.keys[name] = found
 	}
-	found, key, err := w.verifier.find(ctx, domain, fingerprint)
-	if hot, ok := key.(*hotKey); ok {
-		w.keys[name] = batchKey{found, hot}
-	}
+	key, err := w.verifier.keys.get(found.Key.Public, fingerprint)
 	return found, key, err
 }
 

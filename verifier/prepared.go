@@ -30,7 +30,7 @@ type publicKey = [ed25519.PublicKeySize]byte
 
 // preparedKeys caches checks of public keys, and tables of those that are used often. The cached
 // values depend only on the key, so they never become stale. Whether a domain still publishes a key
-// is decided by the source for every claim.
+// is decided by the source for every claim or batch.
 type preparedKeys struct {
 	promoteAfter uint32                           // less than displaceAfter
 	size         int                              // of hot
