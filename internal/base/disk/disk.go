@@ -12,3 +12,13 @@ func Space(dir string) (free, size uint64) {
 	}
 	return stat.Bavail * uint64(stat.Bsize), stat.Blocks * uint64(stat.Bsize)
 }
+
+// spareBytes is the free space that scratch files leave to the node's data, and to a database on the same disk.
+const spareBytes = 256 << 20
+
+// HasRoom reports whether scratch files may take so many more bytes in a folder. They leave 256 MiB, or a quarter
+// of a small disk. A folder that cannot be measured has room.
+func HasRoom(dir string, bytes uint64) bool {
+	free, size := Space(dir)
+	return size == 0 || free >= bytes+min(spareBytes, size/4)
+}

@@ -6,10 +6,15 @@ import (
 	"errors"
 	"os"
 	"syscall"
+
+	"mirnode/internal/base/disk"
 )
 
 // create makes an empty file that has no name, and maps as many bytes as it may grow to.
 func create(in *Folder, size int) (*file, error) {
+	if !disk.HasRoom(in.Path, uint64(size)) {
+		return nil, errors.New("the disk is almost full")
+	}
 	writer, err := os.CreateTemp(in.Path, ".mapped-")
 	if err != nil {
 		return nil, err

@@ -66,10 +66,6 @@ func (v *View) copyDatabase(ctx context.Context) (map[string]kv.DB, error) {
 	return copies, err
 }
 
-// spareBytes is the free space that scratch files leave to the node's other files, and to a database on the same
-// disk. On a small disk, they leave a quarter.
-const spareBytes = 256 << 20
-
 // sparing is a DB that takes no more writes once the disk of a folder is almost full.
 type sparing struct {
 	kv.DB
@@ -78,7 +74,7 @@ type sparing struct {
 
 // Update implements [kv.DB].
 func (s sparing) Update(write func(kv.Tx) error) error {
-	if free, size := disk.Space(s.dir); free < min(spareBytes, size/4) {
+	if !disk.HasRoom(s.dir, 0) {
 		return fmt.Errorf("the disk of data_dir, %s, has no room for a temporary copy of the database: free as much "+
 			"space as the database takes, or enlarge the disk", s.dir)
 	}
