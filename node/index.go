@@ -1,9 +1,8 @@
 package node
 
 import (
-	"path/filepath"
-
 	"context"
+	"path/filepath"
 
 	"mirnode/internal/serving/logs/logindex"
 	"mirnode/internal/serving/view"

@@ -312,7 +312,7 @@ func (s *Service) hasWork(l *log) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.own || !l.loaded || len(l.offers) > 0 || l.accused != nil || l.mustSave() ||
-		l.head != nil && l.scanned < status.Processed || s.mustAnnounce(l)
+		l.head != nil && l.scanned < min(status.Processed, l.applied+maxAhead) || s.mustAnnounce(l)
 }
 
 // work takes all the steps that are due for a log. The caller has the turn.
