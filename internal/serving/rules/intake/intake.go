@@ -126,7 +126,7 @@ type Sender struct {
 	// Private makes new events private ones, and Run names the run that they belong to, if any.
 	Private bool
 	Run     string
-	// NoReceipts says that the sender wants none, so that new public claims need not get any.
+	// NoReceipts says that the sender wants no receipts, so none is built for a new public claim.
 	NoReceipts bool
 }
 
