@@ -67,7 +67,8 @@ type Options struct {
 // Journal is a node's journal. It is safe for concurrent use. Change, Record, State, Ended, All and
 // Has also work on a nil Journal, which records nothing.
 type Journal struct {
-	o Options
+	o     Options
+	queue queue
 
 	// writing is held during every change. It guards the fields up to mu.
 	writing sync.Mutex
@@ -189,10 +190,14 @@ func (j *Journal) Record(ctx context.Context, states States) error {
 	if j == nil || len(states) == 0 {
 		return nil
 	}
+	group := j.queue.join(states)
 	j.writing.Lock()
 	defer j.writing.Unlock()
-	if err := j.record(context.WithoutCancel(ctx), states); err != nil {
-		return fmt.Errorf("writing the journal of revocations: %w", err)
+	if j.queue.take(group) {
+		group.err = j.record(context.WithoutCancel(ctx), group.states)
+	}
+	if group.err != nil {
+		return fmt.Errorf("writing the journal of revocations: %w", group.err)
 	}
 	return nil
 }
