@@ -28,6 +28,18 @@ test("a caller's mistake is no verdict", async () => {
   await assert.rejects(verifyAssertion({ error: "busy" }, { keys }), /TypeError: busy/);
 });
 
+test("claims that are verified together share one request for their keys, but no failure", async (t) => {
+  const { verifyClaim, keysAt } = await load(), keys = keysAt(site);
+  const requests = t.mock.method(globalThis, "fetch");
+  requests.mock.mockImplementationOnce(async () => Response.json({ error: "busy" }, { status: 503 }));
+  await assert.rejects(keys("node1.test"), /busy/);
+  await keys("node1.test");
+  requests.mock.resetCalls();
+  const fresh = keysAt(site);
+  await Promise.all(Array.from({ length: 300 }, () => verifyClaim(claim.content, { keys: fresh })));
+  assert.equal(requests.mock.callCount(), 1);
+});
+
 test("a home cannot log words that its issuer did not sign", async () => {
   const { verifyAssertion, keysAt } = await load();
   const answer = await (await fetch(`${site}/assertions/${photo.id}`)).json();

@@ -15,5 +15,13 @@ export function keysAt(node) {
     if (!answer.ok) throw new Error(`the keys of ${domain}: ${report.error ?? "the domain does not answer"}`);
     return keyDocumentOf(domain, report);
   }
-  return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
+  return (domain) => {
+    // Callers that come while the node is being asked share that request. A failure is not kept.
+    if (!found.has(domain)) {
+      const asking = ask(domain);
+      found.set(domain, asking);
+      asking.catch(() => found.delete(domain));
+    }
+    return found.get(domain);
+  };
 }
