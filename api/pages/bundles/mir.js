@@ -2707,7 +2707,14 @@ function keysAt(node) {
     if (!answer.ok) throw new Error(`the keys of ${domain}: ${report.error ?? "the domain does not answer"}`);
     return keyDocumentOf(domain, report);
   }
-  return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
+  return (domain) => {
+    if (!found.has(domain)) {
+      const asking = ask(domain);
+      found.set(domain, asking);
+      asking.catch(() => found.delete(domain));
+    }
+    return found.get(domain);
+  };
 }
 
 // js/mir/proof/decided.js
