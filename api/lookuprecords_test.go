@@ -30,7 +30,7 @@ func TestALookUpBringsItsRecords(t *testing.T) {
 	for name, w := range map[string]*httptest.ResponseRecorder{
 		"one file": f.get(t, "/assertions?records=true&hash="+hash),
 		"proved":   f.get(t, "/assertions?records=true&prove=true&hash="+hash),
-		"batch":    news.post(t, "/assertions/lookup?records=true", `{"hashes":["`+hash+`","`+file("other")+`"]}`),
+		"batch":    news.post(t, "/assertions/lookup", `{"records":true,"hashes":["`+hash+`","`+file("other")+`"]}`),
 	} {
 		got := recordsIn(t, w)[id]
 		if got.Record != want.Record || got.Issuer != want.Issuer || got.Receipt != "" ||

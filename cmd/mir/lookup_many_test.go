@@ -3,7 +3,9 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -31,6 +33,8 @@ func testManyLookups(t *testing.T, n *newsroom) {
 		}
 		if isOlder.Load() {
 			r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "records=", "unknown=", 1)
+			body, _ := io.ReadAll(r.Body)
+			r.Body = io.NopCloser(bytes.NewReader(bytes.Replace(body, []byte(`"records"`), []byte(`"unknown"`), 1)))
 		}
 		proxy.ServeHTTP(w, r)
 	}))

@@ -253,12 +253,11 @@ func askAbout(node *cli.Client, questions []*artifact) ([]lookup, error) {
 // askFiltered is askAbout for the issuers that the filter selects, optionally with their records.
 func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter, records bool) ([]lookup, error) {
 	answers := make([]lookup, len(questions))
-	query, batchPath := url.Values{"hash": {questions[0].hash}}, "/assertions/lookup"
-	if records {
-		query.Set("records", "true")
-		batchPath += "?records=true"
-	}
 	if len(questions) == 1 {
+		query := url.Values{"hash": {questions[0].hash}}
+		if records {
+			query.Set("records", "true")
+		}
 		answer, _, err := cli.Get[lookup](node, "/assertions?"+lookupfilter.Filter(filter).AddTo(query).Encode())
 		if err != nil {
 			return nil, err
@@ -273,10 +272,11 @@ func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter, 
 			Results  map[string]lookup       `json:"results" answer:"required"`
 			Coverage json.RawMessage         `json:"coverage"`
 			Records  map[string]client.Proof `json:"records"`
-		}](node, http.MethodPost, batchPath, struct {
-			Hashes []string `json:"hashes"`
+		}](node, http.MethodPost, "/assertions/lookup", struct {
+			Hashes  []string `json:"hashes"`
+			Records bool     `json:"records,omitzero"`
 			lookupfilter.Filter
-		}{hashes, lookupfilter.Filter(filter)})
+		}{hashes, records, lookupfilter.Filter(filter)})
 		if err != nil {
 			return nil, err
 		}
