@@ -43,15 +43,25 @@ func TestTheJavaScriptPackageHasTheVersion(t *testing.T) {
 	}
 }
 
-// changelogVersions returns the versions that have a section in the changelog or among the versions before 1.0,
-// from the latest to the first.
+// changelogVersions returns the versions that have a section in the changelog, from the latest to
+// the first.
 func changelogVersions(t *testing.T) (versions []string) {
 	t.Helper()
-	pages := read(t, "CHANGELOG.md") + read(t, "docs/guides/upgrading-from-0x.md")
-	for _, heading := range regexp.MustCompile(`(?m)^## [\d.]+$`).FindAllString(pages, -1) {
+	for _, heading := range regexp.MustCompile(`(?m)^## [\d.]+$`).FindAllString(read(t, "CHANGELOG.md"), -1) {
 		versions = append(versions, strings.TrimPrefix(heading, "## "))
 	}
 	return versions
+}
+
+// versionsBeforeOne returns the versions that head the table of commits on the page about them.
+func versionsBeforeOne(t *testing.T) []string {
+	t.Helper()
+	const page = "docs/guides/upgrading-from-0x.md"
+	header := regexp.MustCompile(`(?m)^(\| 0\.\d+ )+\|$`).FindString(read(t, page))
+	if header == "" {
+		t.Fatalf("%s has no table of versions, want one with a column for each release", page)
+	}
+	return strings.Fields(strings.ReplaceAll(header, "|", ""))
 }
 
 func TestTheManualListsTheVersionFirst(t *testing.T) {
@@ -77,7 +87,7 @@ func TestDpkgSortsABuildBetweenTheReleases(t *testing.T) {
 	}
 	const laterCommit = "+99991231235959.ffffffff" // packages up to 0.10 kept the plus sign
 	untagged := packaged(version.Current() + "+20270101000000.1a2b3c4d")
-	for _, release := range changelogVersions(t)[1:] {
+	for _, release := range slices.Concat(changelogVersions(t)[1:], versionsBeforeOne(t)) {
 		wantOrder(release, untagged)
 		wantOrder(release+laterCommit, untagged)
 	}
