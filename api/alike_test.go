@@ -76,7 +76,8 @@ func TestEachFrameCountsAgainstABudget(t *testing.T) {
 		target, body := news.newFrames(t, frameCodes(c.frames))
 		answered(t, fmt.Sprint(c.frames, " frames"), news.post(t, target, body), c.status)
 	}
-	for _, c := range []struct{ frames, status int }{{30, 200}, {30, 429}, {1, 200}} {
+	// In an index of this size, a search counts as ten reads, and one more for every four frames.
+	for _, c := range []struct{ frames, status int }{{128, 200}, {128, 200}, {28, 429}, {20, 200}} {
 		answered(t, fmt.Sprint(c.frames, " frames"), f.post(t, "/assertions/similar", `{"frames":`+encoded(frameCodes(c.frames))+`}`), c.status)
 	}
 }

@@ -27,6 +27,8 @@ type codeIndex struct {
 	files, frames shelf
 	upTo          uint64 // the sequence up to which it is complete
 	fromRecords   bool   // logdb.CodesBucket is damaged
+	// size counts the codes on both shelves. Reading it never waits for the lock.
+	size atomic.Int64
 	// signed has a *SignedCode, by sequence, for the records that NearCodes has found. It is emptied
 	// after every maxSignedCodes additions.
 	signed      sync.Map
@@ -88,8 +90,14 @@ func (x *codeIndex) add(seq uint64, value []byte) {
 	if record.further {
 		record.medium = iscc.Image
 	}
-	to.add(record, value[logdb.CodesHeaderBytes:])
+	bodies := value[logdb.CodesHeaderBytes:]
+	to.add(record, bodies)
+	x.size.Add(int64(len(bodies) / logdb.CodeBodyBytes))
 }
+
+// IndexedCodes returns how many codes of files, crops and frames a search has to consider. It never
+// waits, so it leaves out the codes that have come since the last search.
+func (s *Store) IndexedCodes() int { return int(s.codes.size.Load()) }
 
 // PreloadCodes begins to build the index of content codes in the background, which the first
 // search would otherwise have to do. A search that arrives earlier still waits for all codes. Close

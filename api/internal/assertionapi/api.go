@@ -28,6 +28,7 @@ type Lookups interface {
 	AppendSimilarBatch(ctx context.Context, dst []byte, codes []iscc.Code, f client.Filter) ([]byte, error)
 	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
 	AppendChanges(ctx context.Context, dst []byte, limit int, cursor string) ([]byte, error)
+	IndexedCodes() int
 }
 
 // Reader appends one assertion, the records of several, a page of an issuer's assertions, or the

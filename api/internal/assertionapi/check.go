@@ -64,7 +64,7 @@ func (a *API) chargeCheck(c *gin.Context, caller *hosted.Caller, r *checkRequest
 	if budget, domain := a.Limit.ImportOf(caller, hosted.UseLookups); budget != nil {
 		return budget.Charge(c.Writer.Header(), domain+" checks", len(r.files)+r.codes/codesPerCheck)
 	}
-	return a.Wire.Charge(c, a.Limit.Read, len(r.files)+furtherRead*r.codes)
+	return a.Wire.Charge(c, a.Limit.Read, len(r.files)+readsOfViews(r.codes, a.Lookups.IndexedCodes()))
 }
 
 // checkRequest is the body of POST /assertions/check.

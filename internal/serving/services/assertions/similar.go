@@ -58,6 +58,9 @@ type search struct {
 	claimant string // the party whose ISSUED_BY assertions are left out, or ""
 }
 
+// IndexedCodes returns about how many content codes the node holds. The time of a search grows with it.
+func (s *Service) IndexedCodes() int { return s.store.IndexedCodes() }
+
 // AppendSimilar appends the files that look like one with this code. An answer that has all of them
 // has those of verified issuers first, each issuer's nearest before its others. Otherwise they are
 // ranked like assertions. A match has only the active assertions of who signed its code; else anybody
