@@ -33,7 +33,8 @@ const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
 // setupAnswers has what the operator has chosen, with flags or in the interview.
 type setupAnswers struct {
 	configs.Server
-	accounts bool
+	accounts   bool
+	ownDomains []string
 }
 
 // NewSetupCommand returns `mir setup`.
@@ -46,12 +47,14 @@ func NewSetupCommand() *cobra.Command {
 			"any value that you do not give as a flag. It then checks each step towards a live node. You can run\n" +
 			"it again at any time, because it only adds what is missing and updates the recovery file. Its exit\n" +
 			"code is then 1 as long as something is missing.",
-		Example: "  mir setup\n  mir setup --domain node.example --acme",
+		Example: "  mir setup\n  mir setup --domain mir.news.example --own-domain news.example --acme",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runSetup(cmd, &server) },
 	}
 	f := cmd.Flags()
 	f.StringVar(&server.Domain, "domain", "", "the node's domain, as in node.example")
+	f.StringSliceVar(&server.ownDomains, flagOwnDomain, nil, "another `domain` of yours, which then has no storage "+
+		"budget, with its subdomains; may be repeated, and also works on an existing node")
 	f.StringVar(&server.ACME, "acme", "", "the node gets its own certificate from Let's Encrypt, or from the "+
 		"authority in --acme=URL; you accept that authority's terms")
 	f.Lookup("acme").NoOptDefVal = letsEncrypt
@@ -71,6 +74,9 @@ func NewSetupCommand() *cobra.Command {
 }
 
 func runSetup(cmd *cobra.Command, server *setupAnswers) error {
+	if err := checkOwnDomains(cmd, server.ownDomains); err != nil {
+		return err
+	}
 	if cli.ConfigFile(cmd)+server.Dir+server.Domain == "" && cli.Getenv(cmd, "MIR_DOMAIN") != "" {
 		return checkSetup(cmd)
 	}
@@ -84,8 +90,8 @@ func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 		err = writeSettings(cmd, server, file)
 	} else if err == nil && (server.Proxy || server.Domain+server.ACME+server.Cert+server.Resolver != "") {
 		cli.Note(cmd,
-			"warning: %s already exists, so the flags are ignored. Edit that file instead. To correct the node's name, "+
-				"follow the steps at /manual/guides/runbooks#a-mistyped-name", file)
+			"warning: %s already exists, so the flags for the node's name, HTTPS and resolver are ignored. Edit that file "+
+				"instead. To correct the node's name, follow the steps at /manual/guides/runbooks#a-mistyped-name", file)
 	}
 	if errors.Is(err, os.ErrPermission) {
 		return cli.WithHint(err.Error(), "Run it as root, or give a folder of your own: --dir DIR")
@@ -105,6 +111,9 @@ func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 		if err == nil && !fresh {
 			cli.Note(cmd, "Turned accounts on in %s. Restart the node, so that people can log in.", file)
 		}
+	}
+	if err == nil {
+		err = addOwnDomains(cmd, file, &config, server.ownDomains, fresh)
 	}
 	newKey := err == nil && lacksFile(config.Expect().KeyPath)
 	if err == nil {
@@ -133,6 +142,9 @@ func checkSetup(cmd *cobra.Command) error {
 	if cmd.Flags().Changed("accounts") {
 		return cli.WithHint(noFile, "For accounts, set MIR_ACCOUNTS_URL to the node's address, and "+
 			"MIR_ACCOUNTS_SIGNUP to invited.")
+	}
+	if cmd.Flags().Changed(flagOwnDomain) {
+		return cli.WithHint(noFile, adviceOnExemptVariable)
 	}
 	config, err := loadConfig(cmd)
 	if err != nil {
