@@ -158,8 +158,8 @@ func (t *transaction) shelveUnder(c *logChange, index uint64, key int64) error {
 	})
 }
 
-// reviewWaiting applies the rules of this file to a body that stays in quarantine. Releases up to 0.8 noted no
-// claims, and let them take all the room.
+// reviewWaiting applies the rules of this file to a body that stays in quarantine. A stored quarantine
+// may have claims that were never noted, and that take more than their share of the room.
 func (t *transaction) reviewWaiting(hash [32]byte) error {
 	q, err := t.backlog().Get(hash)
 	if err != nil {

@@ -25,8 +25,8 @@ func settingsOf(s *postgres.Shared) []setting {
 	}
 }
 
-// LogOf returns the name of the log that a holder has signed, or "". Release 0.2 has left only a
-// sentence in its leases, which begins like "the log a.example/mir, node_key 3f…".
+// LogOf returns the name of the log that a holder has signed, or "". A stored lease may have only
+// a sentence, which begins like "the log a.example/mir, node_key 3f…".
 func LogOf(holder postgres.Holder) string {
 	if rest, found := strings.CutPrefix(holder.Settings, "the log "); found && holder.Shared.Log == "" {
 		name, _, _ := strings.Cut(rest, " ")

@@ -12,7 +12,7 @@ import (
 )
 
 // Postponed checks are only in memory. The store has a mark while there are none, and a start that does not find
-// the mark reads all issuer records. Earlier releases dropped checks and wrote no mark, so an upgrade finds those too.
+// the mark reads all issuer records. That also covers stored data that never had a mark, and may lack checks.
 
 const (
 	// markSpace and markKey name the mark in the store's state.
