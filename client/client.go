@@ -107,14 +107,14 @@ func New(node string, o Options) (*Client, error) {
 	if o.HTTP != nil {
 		sender = *o.HTTP
 	}
-	if sender.Transport == nil {
-		sender.Transport = transport.Shared{}
-	}
 	sender.CheckRedirect = keepKeyAndMethod(sender.CheckRedirect)
 	o.UserAgent = cmp.Or(o.UserAgent, "mirnode-client")
 	policy := retry.Policy{Patience: o.Patience}
 	if carrier, ok := sender.Transport.(*retry.Transport); ok {
 		sender.Transport, policy = carrier.RoundTripper, carrier.Policy
+	}
+	if sender.Transport == nil {
+		sender.Transport = transport.Shared{}
 	}
 	return &Client{base: strings.TrimSuffix(base.String(), "/"), http: &sender, options: o, policy: &policy}, nil
 }

@@ -73,8 +73,9 @@ type Options struct {
 }
 
 // Reader asks the fastest of some nodes. It moves on when a node is down, busy, not current, or does
-// not keep a record. It is safe for concurrent use. Keep one for the life of the program, since it
-// remembers which nodes answer well, and caches domains' keys.
+// not keep a record. If no other node answers, each request waits for a busy one for up to ten seconds.
+// A Reader is safe for concurrent use. Keep one for the life of the program, since it remembers which
+// nodes answer well, and caches domains' keys.
 type Reader struct {
 	nodes       *nearby.Nodes
 	domains     *verify.Domains // nil if none may be asked
@@ -145,7 +146,7 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 		file.SearchSound(ctx)
 	}
 	question := check.Question{Hash: hash, File: file, Domains: r.domains, OwnMirror: r.mirror != nil}
-	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
+	reply, err := nearby.AskPatiently(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
 		return r.checkAt(ctx, node, question)
 	})
 	if err == nil && file.Unreadable != nil {
@@ -237,7 +238,7 @@ func (r *Reader) identify(ctx context.Context, path string) (hash string, _ *sca
 func Ask[T any](
 	ctx context.Context, r *Reader, question func(*client.Client) (T, *client.Coverage, error),
 ) (answer T, node string, err error) {
-	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[T], error) {
+	reply, err := nearby.AskPatiently(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[T], error) {
 		if err := r.mirror.confirm(ctx, node); err != nil {
 			return nearby.Reply[T]{}, err
 		}

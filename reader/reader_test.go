@@ -18,7 +18,9 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/cluster"
 	"mirnode/internal/format/language"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
@@ -198,6 +200,36 @@ func TestJavaScriptDoesNotWaitForAFrozenNode(t *testing.T) {
 	if want := "https://a.test\n"; err != nil || string(out) != want {
 		t.Errorf("the script printed %q (%v), want %q", out, err, want)
 	}
+}
+
+func TestJavaScriptWaitsOnlyForItsLastNode(t *testing.T) {
+	const alone, withAnother = "https://limited.test", "https://limited.test,https://free.test"
+	for name, test := range map[string]struct{ nodes, retryAfter, every, want string }{
+		"it has room soon":     {alone, "2", "2", alone + " 6\n"},
+		"another node is free": {withAnother, "2", "2", "https://free.test 0\n"},
+		"it stays busy":        {alone, "2", "3600", "429 10\n"},
+		"it asks for too long": {alone, "3600", "3600", "429 0\n"},
+		"it names no time":     {alone, "", "2", "429 0\n"},
+	} {
+		script := proctest.NodeJS(t.Context(), t, "testdata/patience.mjs", test.nodes, test.retryAfter, test.every)
+		if out, err := script.Output(); err != nil || string(out) != test.want {
+			t.Errorf("%s: the script printed %q (%v), want %q", name, out, err, test.want)
+		}
+	}
+}
+
+func TestGoWaitsForTheRateLimitOfARealNode(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		flags := func(int) []string { return []string{"--limits-read-per-second=20", "--limits-read-burst=40"} }
+		c := clustertest.Start(t, cluster.Options{Flags: flags})
+		c.AwaitReady(0)
+		r, file := newReader(t, c.Node(0).URL, reader.Options{}), writePicture(t)
+		for i := range 20 {
+			if _, err := r.Check(t.Context(), file); err != nil {
+				t.Fatalf("check %d returned %v, want an answer", i+1, err)
+			}
+		}
+	})
 }
 
 func TestTheCommandChoosesANode(t *testing.T) {

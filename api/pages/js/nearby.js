@@ -54,6 +54,35 @@ function rankOf(error) {
   return status === 421 ? 3 : 1;
 }
 
+/** Tells whether a node is busy, and says when to come back. @param {unknown} error @returns {error is NodeError} */
+const asksToWait = (error) => error instanceof NodeError && rankOf(error) === 0 && Boolean(error.retryAfter);
+
+/** A client whose requests each wait for a busy node, for at most the timeout in all. */
+class PatientClient extends Client {
+  #patience;
+
+  /** @param {string} url @param {number} timeout in milliseconds */
+  constructor(url, timeout) {
+    super(url, { timeout });
+    this.#patience = timeout;
+  }
+
+  /** @override @param {string} method @param {string} path @param {object | string} [body] @returns {Promise<any>} */
+  async request(method, path, body) {
+    let left = this.#patience;
+    for (;;) {
+      try {
+        return await super.request(method, path, body);
+      } catch (error) {
+        const pause = asksToWait(error) ? 1000 * Math.max(1, Number(error.retryAfter)) : Infinity;
+        if (pause > left) throw error;
+        left -= pause;
+        await new Promise((resolve) => setTimeout(resolve, pause));
+      }
+    }
+  }
+}
+
 export class Nodes {
   #names;
   #timeout;
@@ -140,8 +169,8 @@ export class Nodes {
   }
 
   /**
-   * Returns the first complete reply, or else the best incomplete one. If there is none, it throws the
-   * most useful refusal, or an AggregateError if there is no useful one.
+   * Returns the first complete reply, or else the best incomplete one. If there is none, it waits for a busy node.
+   * Otherwise it throws the most useful refusal, or an AggregateError if there is no useful one.
    * @template T @param {(client: Client, url: string) => Promise<Reply<T>>} question
    * @returns {Promise<Reply<T> & {node: string}>}
    */
@@ -169,7 +198,17 @@ export class Nodes {
       }
     }
     if (best) return best;
-    const errors = failures.map(({ error }) => error).sort((a, b) => rankOf(a) - rankOf(b));
+    failures.sort((a, b) => rankOf(a.error) - rankOf(b.error));
+    const [first] = failures;
+    if (asksToWait(first.error) && 1000 * Number(first.error.retryAfter) <= this.#timeout) {
+      try {
+        const node = await this.#locate(first.name);
+        return { ...(await question(new PatientClient(node, this.#timeout), node)), node };
+      } catch (error) {
+        first.error = error;
+      }
+    }
+    const errors = failures.map(({ error }) => error);
     if (errors[0] instanceof NodeError) throw errors[0];
     const reasons = failures.map(({ name, error }) => `${name}: ${error}`);
     throw new AggregateError(errors, `no node has answered (${reasons.join("; ")})`);

@@ -38,6 +38,8 @@ const Timeout = 10 * time.Second
 type Node struct {
 	URL    string // without a final slash
 	Client *client.Client
+
+	patient *client.Client // see AskPatiently
 }
 
 // Nodes are the nodes that a reader has named. They are safe for concurrent use.
@@ -101,7 +103,11 @@ func New(list string, sender *http.Client, settings discovery.Config) (*Nodes, e
 func nodeAt(address string, sender http.Client) (Node, error) {
 	sender.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	c, err := client.New(address, client.Options{HTTP: &sender})
-	return Node{strings.TrimSuffix(address, "/"), c}, err
+	if err != nil {
+		return Node{}, err
+	}
+	patient, err := client.New(address, client.Options{HTTP: withPatience(sender)})
+	return Node{URL: strings.TrimSuffix(address, "/"), Client: c, patient: patient}, err
 }
 
 // locate returns the node with a name, and finds a domain's node if that is not known yet.

@@ -189,7 +189,8 @@ export type Result = {
 };
 /**
  * Asks the fastest of some nodes, and moves on when a node is down, busy, not current, or does not keep a
- * record. It sends no credentials. Keep one for the life of the program, since it remembers which nodes answer well.
+ * record. If no other node answers, each request waits for a busy one for up to the timeout. It sends no credentials.
+ * Keep one for the life of the program, since it remembers which nodes answer well.
  */
 export declare class Reader {
     #private;
