@@ -249,6 +249,11 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 		return cli.WithHint("--static and --seed "+randomSeed+" cannot be used together",
 			"The published keys come from one seed. Give the seed that you used with mir conformance publish.")
 	}
+	if r.static && cmd.Flags().Changed("domain") && !cmd.Flags().Changed("seed") {
+		return cli.WithHint("--static needs the seed of the keys that you have published",
+			"Add the --seed that mir conformance publish has printed. If it has printed none, add --seed "+
+				vectors.DefaultSeed+".")
+	}
 	if cli.WantsJSON(cmd) && !cmd.Flags().Changed("format") {
 		r.output.format = string(report.JSON)
 	}

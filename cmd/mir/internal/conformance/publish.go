@@ -21,6 +21,9 @@ import (
 // zoneTTL is the TTL of the records in seconds. Runs with the same seed have the same records.
 const zoneTTL = 3600
 
+// publishedSeedBytes keeps anybody from finding a seed, and with it the private keys, from the public ones.
+const publishedSeedBytes = 16
+
 func newPublishCommand() *cobra.Command {
 	var domain, seed, dir string
 	cmd := &cobra.Command{
@@ -29,9 +32,9 @@ func newPublishCommand() *cobra.Command {
 		Long: "Writes DIR/zone.txt, the TXT records for the domain's zone, and for each name below the domain\n" +
 			"DIR/NAME/.well-known/mir.json, the document that its HTTPS server must serve as application/json.\n" +
 			"DIR must be empty or not exist. Add addresses for the names, publish all of it, and run\n\n" +
-			"  mir conformance --node URL --domain DOMAIN --static\n\n" +
-			"The keys are derived from --seed: everyone who knows the seed can sign with them, so use the names\n" +
-			"for nothing else.",
+			"  mir conformance --node URL --domain DOMAIN --static --seed SEED\n\n" +
+			"The keys are derived from the seed, which is random unless you give one. Everyone who knows it can\n" +
+			"sign for those names.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			suffix, err := protocol.ParseDomain(domain)
@@ -43,7 +46,9 @@ func newPublishCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			seed = seedOrRandom(cmd, seed)
+			if seed == randomSeed {
+				seed = randomHex(publishedSeedBytes)
+			}
 			generated, err := vectors.Generate(vectors.Options{Suffix: suffix, Seed: seed, Now: time.Now()})
 			if err != nil {
 				return err
@@ -52,13 +57,15 @@ func newPublishCommand() *cobra.Command {
 			if err != nil {
 				return cli.Misuse(err)
 			}
+			cli.Note(cmd, "Publish them, and then run: mir conformance --node URL --domain %s --static --seed %s",
+				suffix, cli.ShellQuote(seed))
 			return cli.Print(cmd, "%s in %s: records in %s, documents in %s\n", amount.Count(published, "name"), dir,
 				filepath.Join(dir, "zone.txt"), filepath.Join(dir, "NAME", ".well-known", "mir.json"))
 		},
 	}
 	cmd.Flags().StringVar(&domain, "domain", "", "the parent domain of the names (required)")
 	cmd.Flags().StringVar(&dir, "out", "", "the folder to write (required)")
-	cmd.Flags().StringVar(&seed, "seed", vectors.DefaultSeed, "seed of the keys, which the run must use too; "+
+	cmd.Flags().StringVar(&seed, "seed", randomSeed, "seed of the keys, which the run must use too; "+
 		randomSeed+": a random one, which is printed")
 	cli.RequireFlags(cmd, "domain", "out")
 	return cmd

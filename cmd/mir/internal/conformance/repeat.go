@@ -48,7 +48,7 @@ func (r *conformanceRun) again() string {
 		return ""
 	}
 	line := "mir conformance" + r.flags
-	if r.seed != vectors.DefaultSeed {
+	if r.seed != vectors.DefaultSeed || r.static {
 		line += " --seed " + cli.ShellQuote(r.seed)
 	}
 	return line
