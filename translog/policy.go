@@ -33,6 +33,9 @@ var ErrPolicy = errors.New("the witness policy is not satisfied")
 //	quorum both
 //
 // It supports Ed25519 keys. A Policy must not be changed, and is then safe for concurrent use.
+//
+// The parser of transparency-dev/formats v0.1.1 is not used, because it requires a URL for each witness,
+// ignores "log" lines, and counts a repeated key twice.
 type Policy struct {
 	Logs      []PolicyLog // if there are none, every log counts
 	Witnesses []Witness   // in the order of the file, including those that the quorum does not need
