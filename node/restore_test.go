@@ -2,12 +2,16 @@ package node_test
 
 import (
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/pemfile"
+	"mirnode/node"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -111,4 +115,51 @@ func TestOlderCopyWithoutPeers(t *testing.T) {
 		}
 	}
 	n.end(t, os.Interrupt)
+}
+
+// On a new machine, neither origin.signed_file nor a peer can show such a node that it has handed
+// out receipts after the backup.
+func TestANodeWithoutPeersDoesNotContinueItsLogOnANewMachine(t *testing.T) {
+	for _, test := range []struct {
+		name         string
+		peers        []string
+		claimsBefore int
+	}{
+		{name: "a backup with entries", claimsBefore: 1},
+		{name: "a backup from before the first claim"},
+		{name: "a node that names only itself", peers: []string{"node.test"}, claimsBefore: 1},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			network := newTestNetwork(t)
+			network.publish(t, "shop.test")
+			key, _ := pemfile.EncodeKey(keyOf("node.test"))
+			c := &network.config
+			c.NodeKey = writeFile(t, "node.pem", string(key))
+			c.Peers.Domains = test.peers
+			n := network.run(t)
+			for i := range test.claimsBefore {
+				submit(t, &child{url: n.URL()}, claim(t, "shop.test", i))
+			}
+			s := newShell(t, "MIR_CONFIG="+network.settingsOf(t, n), "MIR_NODE_KEY="+c.NodeKey)
+			s.run("backup", s.dir)
+			earlier := submit(t, &child{url: n.URL()}, claim(t, "shop.test", 10))
+			s.must(n.stop())
+
+			c.DataDir = filepath.Join(t.TempDir(), "node")
+			s.env = append(s.env, "MIR_DATA_DIR="+c.DataDir)
+			s.run("restore", s.dir)
+			_, err := node.New(t.Context(), *c, slog.New(slog.DiscardHandler))
+			if err == nil {
+				t.Fatal("the restored node started with its old log, want a refusal")
+			}
+			s.says(err.Error(), "no peer can tell", "origin.epoch to 2")
+
+			c.Origin.Epoch = 2
+			later := submit(t, &child{url: network.run(t).URL()}, claim(t, "shop.test", 11))
+			oldLog, _ := translog.NoteOrigin(earlier.Checkpoint)
+			if newLog, _ := translog.NoteOrigin(later.Checkpoint); newLog != oldLog+"/2" {
+				t.Errorf("the restored node's receipt is of the log %q, want %s/2", newLog, oldLog)
+			}
+		})
+	}
 }

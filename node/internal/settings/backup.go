@@ -88,7 +88,8 @@ func (c Effective) CheckRestoredLog(marks backup.Marks) error {
 		return err
 	}
 	changes, err := marks.Revocations(restore.Peer, revocations)
-	if err != nil || len(peerlist.Named(c.Peers.Domains, changes)) > 0 {
+	isPeer := func(domain string) bool { return domain != c.Domain }
+	if err != nil || slices.ContainsFunc(peerlist.Named(c.Peers.Domains, changes), isPeer) {
 		return err
 	}
 	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. If the node had "+
