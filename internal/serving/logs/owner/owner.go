@@ -105,4 +105,4 @@ func originOf(log store.LogStatus) protocol.Origin {
 
 // Repair says how to get rid of mixed data.
 const Repair = "Move the node to an empty data_dir or database, with the same key and a higher origin.epoch. " +
-	"The steps are at /manual/guides/runbooks#data-of-another-domain-or-network"
+	"The steps are at /manual/guides/upgrading-from-0x#mixed-data"
