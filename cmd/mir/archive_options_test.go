@@ -156,23 +156,55 @@ func testOverlapAsks(t *testing.T, n *newsroom) {
 	n.run(0, answer("y", "photos/2026"), "(signed: 1, already signed: 1)")
 }
 
-// testRenamedExclusion expects one warning, from the first run that signs something.
+// testRenamedExclusion expects a second look at all files of a renamed folder, even the newest.
 func testRenamedExclusion(t *testing.T, n *newsroom) {
-	const nightly = signPhotos + "--exclude drafts --exclude raw"
-	wantQuiet := func(script string) {
-		t.Helper()
-		if output := n.run(0, script); strings.Contains(output, "warning") {
-			t.Errorf("%s prints:\n%s\nwant no warning", script, output)
+	const nightly = signPhotos + "--exclude drafts --exclude 'raw/**' "
+	n.write("photos/a.txt", "renamed a", "photos/drafts/b.txt", "renamed b", "photos/raw/1/c.txt", "renamed c")
+	n.run(0, nightly, "(signed: 1, ")
+	n.write("photos/d.txt", "renamed d", "photos/drafts/e.txt", "renamed e")
+	n.run(0, "mv photos/drafts photos/old; "+nightly+"--dry-run", "the real run will need a second look")
+	n.run(1, nightly, "old/b.txt "+secondLook, "old/e.txt "+secondLook, "(signed: 1, ", "add --exclude /old", "--yes")
+	n.run(1, "rm .mir/imports.db; mkdir photos/drafts; "+nightly, "old/b.txt "+secondLook)
+	n.run(1, "mv photos/old 'photos/[old'; "+nightly, "[old/b.txt "+secondLook)
+	n.run(0, "rmdir photos/drafts; mv 'photos/[old' photos/drafts; "+nightly)
+	n.run(0, "mv photos/drafts photos/old; "+nightly+"--exclude /old", "(already signed: 2, ")
+	n.run(1, "mv photos/raw photos/done; "+nightly+"--exclude /old", "done/1/c.txt "+secondLook)
+	n.wantLinks(map[string]string{"renamed b": "", "renamed c": "", "renamed e": ""})
+	n.run(0, nightly+"--exclude /old --yes", "(signed: 1, ")
+	n.run(0, nightly+"--exclude /old", "(already signed: 3, ")
+	n.run(0, "mv photos moved; mir assert moved --type ISSUED_BY --exclude draft", "--exclude draft matches nothing")
+
+	if runtime.GOOS == "linux" { // the flags of script are those of util-linux
+		testtier.Program(t, "script")
+		const atTerminal = " | script -qec 'mir assert asked --type ISSUED_BY --exclude drafts' /dev/null"
+		n.write("asked/drafts/f.txt", "renamed f")
+		n.run(0, "mir assert asked --type ISSUED_BY --exclude drafts; mv asked/drafts asked/old")
+		n.run(1, "echo n"+atTerminal, "asked/drafts seems to have become asked/old", "  asked/old/f.txt", "nothing was signed")
+		n.run(0, "echo y"+atTerminal, "(signed: 1)")
+		n.run(0, "true"+atTerminal, "(already signed: 1)")
+	}
+}
+
+// testFinishedDrafts expects the everyday use of an excluded folder to need no second look.
+func testFinishedDrafts(t *testing.T, n *newsroom) {
+	const nightly = signPhotos + "--exclude drafts --exclude '*.tmp'"
+	n.write("photos/2026/a.txt", "finished a", "photos/a.tmp", "finished scrap", "photos/drafts/b.txt", "finished b",
+		"photos/drafts/story/c.txt", "finished c", "photos/drafts/d.txt", "finished d")
+	n.run(0, nightly, "(signed: 1, ")
+	for _, change := range []string{
+		"rm a.tmp; mv drafts/b.txt 2026",
+		"mv drafts/story .",
+		"mkdir 2027; mv drafts/d.txt 2027",
+		"echo finished e > drafts/e.txt; echo finished f > f.txt",
+		"mv drafts/e.txt 2026; rmdir drafts",
+		"mkdir drafts; cp 2026/a.txt drafts; echo finished g > g.txt",
+		"rm -r drafts; mkdir 2028; echo finished h > 2028/h.txt",
+	} {
+		output := n.run(0, "(cd photos; "+change+"); "+nightly, "(signed: 1, ")
+		if strings.Contains(output, "warning") {
+			t.Errorf("after %s, the run prints:\n%s\nwant no warning", change, output)
 		}
 	}
-	n.write("photos/a.txt", "renamed a", "photos/drafts/b.txt", "renamed b", "photos/drafts/c.txt", "renamed c")
-	n.run(0, nightly)
-	wantQuiet("mv photos/drafts/b.txt photos; " + nightly)
-	wantQuiet("mv photos/drafts .; " + nightly)
-	n.run(0, "mv drafts photos/drafts-old; "+nightly, "--exclude drafts no longer matches anything", "(signed: 1, ")
-	n.write("photos/d.txt", "renamed d")
-	wantQuiet(nightly)
-	n.run(0, "mv photos moved; mir assert moved --type ISSUED_BY --exclude draft", "--exclude draft matches nothing")
 }
 
 func testWiderOptionsOnASite(_ *testing.T, n *newsroom) {

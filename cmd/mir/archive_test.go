@@ -44,6 +44,7 @@ func TestArchives(t *testing.T) {
 		{"widerasks", testWiderOptionsAsk}, {"named", testNamedFilesAreChecked}, {"alike", testNamedFilesLookAsAlone},
 		{"many", testManyNamedFiles}, {"meanwhile", testEditDuringARun}, {"overlap", testOverlappingSources},
 		{"overlapasks", testOverlapAsks}, {"renamed", testRenamedExclusion}, {"lookups", testManyLookups},
+		{"finished", testFinishedDrafts},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}

@@ -18,7 +18,8 @@
 // At a terminal, a first run begins with a dry run, and asks whether to go on (review.go). Options
 // that let more through than the source's earlier ones (baseline.go) need a second look too. In a
 // script, such a run publishes only what the earlier options allow (secondlook.go). The same goes
-// for a file that the options of another folder around it leave out (overlap.go).
+// for a file that the options of another folder around it leave out (overlap.go), and for an
+// excluded folder that has been renamed (renamed.go).
 //
 // Several files that the user has named take the same steps, without the cache (named.go).
 //
@@ -199,9 +200,6 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	err = r.signAll(sources)
 	if err == nil && (o.DryRun || len(first)+len(r.widened) > 0) { // a nightly run often has nothing to exclude
 		r.warnOfUnmatched()
-	}
-	if err == nil && !o.DryRun {
-		err = r.watchExclusions(args)
 	}
 	if !o.DryRun && r.report.count(signed)+r.report.count(signedBefore) > 0 {
 		err = cmp.Or(err, c.put(first))

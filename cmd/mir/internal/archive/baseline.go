@@ -34,6 +34,8 @@ type baseline struct {
 	// Heeds has the sources around or inside this folder whose options also apply to it. They are
 	// those that were known before it, because a later run by hand must not stop the nightly one.
 	Heeds []string `json:"heeds,omitempty"`
+	// Layout has the folders that the latest run found, so that the next one notices a renaming.
+	Layout layout `json:"layout,omitzero"`
 }
 
 // allows reports whether a run with this filter needs no second look.

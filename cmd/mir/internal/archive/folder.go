@@ -47,17 +47,11 @@ func (r *run) folderSource(name string) (source, error) {
 		return nil, cli.WithHint(fmt.Sprintf("there is no such file or folder: %q", name),
 			"To sign a website, give the address of its sitemap or feed, beginning with https://.")
 	}
-	root, err := realPath(name)
-	if err != nil {
-		return nil, err
-	}
-	own, _ := os.Stat(r.Folder) // the cache is open, so the folder exists
-	selection, err := r.inFolder(name)
+	w, err := r.newWalker(name)
 	if err != nil {
 		return nil, err
 	}
 	saved := r.sources[name]
-	w := &walker{Selection: selection, name: name, root: root, own: own}
 	return func(ctx context.Context, found func(...*file) error) error {
 		beside := &neighbours{cache: r.cache, folders: map[string]map[string][]string{}}
 		if r.report.showsProgress() {
@@ -90,6 +84,19 @@ type walker struct {
 	name string      // as it was given
 	root string      // its absolute path
 	own  fs.FileInfo // the issuer's folder, whose keys and lists are never signed
+}
+
+func (r *run) newWalker(name string) (*walker, error) {
+	root, err := realPath(name)
+	if err != nil {
+		return nil, err
+	}
+	own, _ := os.Stat(r.Folder) // the cache is open, so the folder exists
+	selection, err := r.inFolder(name)
+	if err != nil {
+		return nil, err
+	}
+	return &walker{Selection: selection, name: name, root: root, own: own}, nil
 }
 
 // walk passes each chosen file to visit, and reports what it leaves out, apart from hidden files.

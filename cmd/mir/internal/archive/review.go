@@ -125,7 +125,7 @@ func (r *run) try(options Options, args []string, shows verbosity) (*run, error)
 func (r *run) ask(args []string, isFirst bool) error {
 	isWidened := len(r.widened) > 0
 	switch {
-	case isWidened:
+	case slices.ContainsFunc(r.widened, func(w widening) bool { return w.isChanged }):
 		cli.Note(r.cmd, "The options have changed, so you will see a summary before anything is signed.")
 	case isFirst:
 		cli.Note(r.cmd, "This is the first run here, so you will see a summary before anything is signed.")
@@ -187,33 +187,4 @@ func (r *run) warnOfUnmatched() {
 	for _, option := range r.report.review.Unmatched {
 		r.report.note("warning: %s matches nothing.", option)
 	}
-}
-
-// watchExclusions notes in the cache which patterns of --exclude match. If one has stopped
-// matching, its folder may have been renamed, so the next run that signs something warns once.
-func (r *run) watchExclusions(args []string) error {
-	changed := map[string]entry{}
-	for _, p := range r.exclude {
-		hasStopped := false
-		for _, arg := range args {
-			if r.sources[arg] == nil || IsAddress(arg) { // articles drop out of a feed every day
-				continue
-			}
-			key := "matched " + p.given + " in " + r.sourceKey(arg)
-			hasMatched := r.cache.get(key).Fetched != ""
-			switch {
-			case p.matched.Load() && !hasMatched:
-				changed[key] = entry{Fetched: today()}
-			case !p.matched.Load() && hasMatched && r.report.count(signed) > 0:
-				changed[key] = entry{}
-				hasStopped = true
-			}
-		}
-		if hasStopped {
-			r.report.note("warning: --exclude %s no longer matches anything. That is fine if you have deleted or "+
-				"published those files. If you have renamed their folder, this run has signed them.",
-				cli.ShellQuote(p.given))
-		}
-	}
-	return r.cache.put(changed)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -42,8 +43,19 @@ func (r *run) listingOf(f *file) listing {
 
 // widening is a source for which the run's options may let more through than the earlier ones.
 type widening struct {
-	arg     string
-	earlier *filter
+	arg       string
+	earlier   *filter
+	isChanged bool       // the options themselves differ
+	renamed   []renaming // the excluded folders that the options no longer match
+}
+
+// limit returns the filter that lets through no more than the earlier runs did.
+func (w *widening) limit() *filter {
+	limit := *w.earlier
+	for _, folder := range w.renamed {
+		limit.Exclude = union(limit.Exclude, []string{folder.pattern()})
+	}
+	return &limit
 }
 
 // history is what a run knows about the options of earlier runs. Its trials share it.
@@ -51,6 +63,7 @@ type history struct {
 	saved   *baselines
 	known   *knownFolders
 	sources map[string]*baseline // for each argument that is a folder or a website
+	layouts map[string]layout    // for the same arguments, as this run has found them
 }
 
 // recall reads the options of earlier runs, and finds the sources for which this run's are wider.
@@ -62,6 +75,7 @@ func (r *run) recall(args []string) (err error) {
 		return err
 	}
 	r.sources = map[string]*baseline{}
+	r.layouts = map[string]layout{}
 	for _, arg := range args {
 		if info, err := os.Stat(arg); !IsAddress(arg) && (err != nil || !info.IsDir()) {
 			continue
@@ -74,8 +88,19 @@ func (r *run) recall(args []string) (err error) {
 			return err
 		}
 		earlier, _ := r.saved.find(&r.Options, arg)
-		if !r.Yes && earlier != nil && !earlier.allows(new(r.filterFor(arg))) {
-			r.widened = append(r.widened, widening{arg, &earlier.Usual})
+		var renamed []renaming
+		if r.layouts[arg], renamed, err = r.survey(arg, earlier); err != nil {
+			return err
+		}
+		if r.Yes || earlier == nil {
+			continue
+		}
+		current := new(r.filterFor(arg))
+		switch {
+		case !earlier.allows(current):
+			r.widened = append(r.widened, widening{arg: arg, earlier: &earlier.Usual, isChanged: true, renamed: renamed})
+		case len(renamed) > 0:
+			r.widened = append(r.widened, widening{arg: arg, earlier: current, renamed: renamed})
 		}
 	}
 	if len(args) == 1 && len(r.sources) == 0 { // a file that is named alone needs no second look
@@ -109,6 +134,7 @@ func (r *run) agree(args []string, isFirst bool) (err error) {
 	for _, arg := range args {
 		isWidened := slices.ContainsFunc(r.widened, func(w widening) bool { return w.arg == arg })
 		if own := r.sources[arg]; own != nil && !isWidened {
+			own.Layout = r.layouts[arg]
 			r.saved.record(&r.Options, arg, own)
 		}
 	}
@@ -151,7 +177,7 @@ func (r *run) listWithEarlierOptions(args []string) (approval, error) {
 	for _, arg := range args {
 		var earlier *filter
 		if i := slices.IndexFunc(r.widened, func(w widening) bool { return w.arg == arg }); i >= 0 {
-			earlier = r.widened[i].earlier
+			earlier = r.widened[i].limit()
 		}
 		groups[earlier] = append(groups[earlier], arg)
 	}
@@ -177,8 +203,15 @@ func (r *run) listWithEarlierOptions(args []string) (approval, error) {
 func (r *run) describeEarlierOptions() string {
 	var sentences []string
 	for _, w := range r.widened {
-		sentences = append(sentences,
-			fmt.Sprintf("Earlier runs over %s had %s, and this one has %s.", w.arg, w.earlier, new(r.filterFor(w.arg))))
+		if w.isChanged {
+			sentences = append(sentences,
+				fmt.Sprintf("Earlier runs over %s had %s, and this one has %s.", w.arg, w.earlier, new(r.filterFor(w.arg))))
+		}
+		for _, folder := range w.renamed[:min(len(w.renamed), mostShown)] {
+			sentences = append(sentences,
+				fmt.Sprintf("The excluded folder %s seems to have become %s. To leave it out, add --exclude %s.",
+					filepath.Join(w.arg, folder.from), filepath.Join(w.arg, folder.to), cli.ShellQuote(folder.pattern())))
+		}
 	}
 	if len(r.conflicts) > 0 {
 		sentences = append(sentences, r.conflicts.describe())

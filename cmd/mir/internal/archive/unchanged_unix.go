@@ -10,3 +10,12 @@ func changeTime(path string) (int64, error) {
 	err := unix.Stat(path, &status)
 	return status.Ctim.Nano(), err
 }
+
+// inodeOf returns the number that a file keeps when it is renamed, or 0 if it cannot be read.
+func inodeOf(path string) uint64 {
+	var status unix.Stat_t
+	if unix.Stat(path, &status) != nil {
+		return 0
+	}
+	return status.Ino
+}
