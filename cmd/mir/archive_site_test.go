@@ -161,6 +161,48 @@ func testDates(t *testing.T, n *newsroom) {
 	n.wantLinks(map[string]string{photo(340, 120, ""): ""})
 }
 
+// testTokensInAFeed signs a feed for subscribers, whose addresses all carry a token.
+func testTokensInAFeed(t *testing.T, n *newsroom) {
+	const signFeed = "mir assert https://$DOMAIN/feed?key=secret --type ISSUED_BY --delay 0s "
+	articles := []struct{ address, canonical, link string }{
+		{"/a?key=secret", "/a", "/a"},
+		{"/read?id=2&key=secret", "/read?id=2", "/read?id=2"},
+		{"/?p=3&utm_source=rss", "", "/?p=3"},
+		{"/d?utm_source=rss", "", "/d"},
+		{"/read?id=5&key=secret", "", ""},
+		{"/read?id=6&key=secret", "/", ""},
+	}
+	feed := "<rss><channel>"
+	for i, a := range articles {
+		picture := fmt.Sprintf("/%d.jpg?key=secret", i)
+		page := story(`<time>1 May 2020</time><img src="` + picture + `">`)
+		if a.canonical != "" {
+			page = `<link rel="canonical" href="` + a.canonical + `">` + page
+		}
+		n.publish(a.address, page, picture, photo(470+i, 120, ""))
+		feed += "<item><link>SITE" + a.address + "</link></item>"
+	}
+	n.publish("/feed?key=secret", feed+"</channel></rss>")
+	n.serve(n)
+	n.run(0, signFeed, "(signed: 6)")
+	for i, a := range articles {
+		want := "Published on 1 May 2020 in “The harbour reopens”."
+		if a.link != "" {
+			want += " https://" + n.domain + a.link
+		}
+		if got := n.claim(photo(470+i, 120, "")).Signed.Context; got != want {
+			t.Errorf("the picture in %s has the context %q, want %q", a.address, got, want)
+		}
+	}
+
+	// A sitemap's addresses are public, and another link is no reason to sign a picture again.
+	n.publishPhotos(480, "/new.jpg")
+	n.publish("/sitemap.xml", sitemapOf("/read?id=5"),
+		"/read?id=5", story(`<time>1 May 2020</time><img src="/4.jpg?key=secret"><img src="/new.jpg">`))
+	n.run(0, signSite+"--add-dates", "(signed: 1, already signed: 1)")
+	n.wantLinks(map[string]string{photo(480, 120, ""): "/read?id=5"})
+}
+
 func testSharedFolder(_ *testing.T, n *newsroom) {
 	for i, name := range []string{
 		"harbour.jpg", "side.jpg", "Two.JPG", "wire-90x60.jpg", "@Recycle/a.jpg", "@Recently-Snapshot/1/a.jpg", "#snapshot/1/a.jpg",

@@ -45,6 +45,7 @@ func TestArchives(t *testing.T) {
 		{"many", testManyNamedFiles}, {"meanwhile", testEditDuringARun}, {"overlap", testOverlappingSources},
 		{"overlapasks", testOverlapAsks}, {"renamed", testRenamedExclusion}, {"lookups", testManyLookups},
 		{"finished", testFinishedDrafts},
+		{"tokens", testTokensInAFeed},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}

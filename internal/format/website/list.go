@@ -54,6 +54,8 @@ type Entry struct {
 	URL string `json:"url"`
 	// Version changes when the page does. It is a sitemap's lastmod, a digest of a feed's item, or "".
 	Version string `json:"version,omitzero"`
+	// InSitemap means that the address was written for search engines. A feed's may be for one reader.
+	InSitemap bool `json:"inSitemap,omitzero"`
 
 	// These are what the list itself says about an article, as in [Page].
 	Headline  string    `json:"headline,omitzero"`
@@ -164,14 +166,14 @@ func parseText(document string, base *url.URL) (*List, error) {
 		case !strings.HasPrefix(line, "http") || resolve(base, line) == "":
 			return nil, ErrNoList
 		default:
-			list.Pages = append(list.Pages, Entry{URL: resolve(base, line)})
+			list.Pages = append(list.Pages, Entry{URL: resolve(base, line), InSitemap: true})
 		}
 	}
 	return list, nil
 }
 
 func (l *List) add(e *element, base *url.URL, tooLarge bool) {
-	entry := Entry{URL: resolve(base, e.textOf("loc")), Version: e.textOf("lastmod")}
+	entry := Entry{URL: resolve(base, e.textOf("loc")), Version: e.textOf("lastmod"), InSitemap: true}
 	if name := e.XMLName.Local; name == "item" || name == "entry" {
 		// An item's date often stays the same when its article is edited.
 		entry = Entry{URL: resolve(base, e.article()), Version: fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, *e)))}

@@ -18,9 +18,19 @@ const DateReason = "Added the date of publication"
 
 // Article is the page on which a file was published. It is the zero value for a file in a folder.
 type Article struct {
-	URL       string `json:"url"`
+	URL string `json:"url"` // it tells articles apart, and may contain a subscriber's token
+	// Public is an address for the article that is known to be public although URL has a query.
+	Public    string `json:"public,omitzero"`
 	Headline  string `json:"headline,omitzero"`
 	Published string `json:"published,omitzero"` // as in 2013-03-14, or "" if it is not known
+}
+
+// Link returns the address that a statement may publish, or "" if there is none.
+func (a Article) Link() string {
+	if strings.Contains(a.URL, "?") {
+		return a.Public
+	}
+	return a.URL
 }
 
 // Dated returns a context that begins with the day and the headline of the article, in plain words
@@ -63,7 +73,7 @@ func (r *run) lacksDate(f *file) bool {
 // was written by a run, and may lead to a later article, so that link is replaced.
 func (a Article) Redated(context string) string {
 	if words, link := sourcelink.Split(context); words == "" || link == "" {
-		if linked, err := sourcelink.Attach(words, a.URL); err == nil && a.Dated(linked) != linked {
+		if linked, err := sourcelink.Attach(words, a.Link()); err == nil && a.Dated(linked) != linked {
 			return a.Dated(linked)
 		}
 	}

@@ -132,7 +132,7 @@ func (r *run) settle(f *file, what kind, reason string) {
 	}
 	article := f.picture.article
 	o := outcome{
-		File: f.name, Outcome: what, Reason: reason, Article: article.URL, Published: article.Published,
+		File: f.name, Outcome: what, Reason: reason, Article: article.Link(), Published: article.Published,
 		Assertion: f.status.Assertion,
 	}
 	if f.cached.Facts != nil {

@@ -23,7 +23,7 @@ const mostShown = 10
 // listing is what a dry run would publish about a file.
 type listing struct {
 	name     string
-	article  string // the address to which its statement would link
+	article  string // the address of the article that its statement would name
 	hasCodes bool
 }
 

@@ -14,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/website"
 )
 
@@ -226,6 +227,7 @@ func (s *site) readPage(ctx context.Context, listed website.Entry) error {
 	}
 	dropTracking(address)
 	article := &Article{URL: address.String(), Headline: cmp.Or(page.Headline, listed.Headline)}
+	article.Public = s.publicAddress(address, listed, page.Canonical)
 	article.Published = page.PublishedWith(&listed, time.Now())
 	s.note(article, website.Merge(page.Pictures, listed.Pictures), changed)
 	return nil
@@ -292,6 +294,22 @@ func (s *site) leavesOut(page website.Entry, path string) bool {
 		s.report.add(outcome{File: page.URL, Outcome: unselected, Reason: "is excluded"})
 	}
 	return excluded
+}
+
+// postNumber matches the query of WordPress's plain permalinks.
+var postNumber = lazyregexp.New(`^p=[0-9]+$`)
+
+// publicAddress returns an article's address with a query that is known to be public, or "". The
+// links in a feed for subscribers often contain a token.
+func (s *site) publicAddress(address *url.URL, listed website.Entry, canonical string) string {
+	if listed.InSitemap || postNumber.MatchString(address.RawQuery) {
+		return address.String()
+	}
+	original, err := s.browser.permit(canonical)
+	if err != nil || original.RequestURI() == "/" { // some sites name their front page in every article
+		return ""
+	}
+	return original.String()
 }
 
 // dropTracking removes the parameters by which a feed counts its readers.

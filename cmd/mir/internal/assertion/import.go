@@ -164,12 +164,12 @@ func (s *importSigner) Assertion(
 		return nil, "", err
 	}
 	if s.flags.link == "" {
-		if linked, err := sourcelink.Attach(draft.Context, article.URL); err == nil {
+		if linked, err := sourcelink.Attach(draft.Context, article.Link()); err == nil {
 			draft.Context = linked
 		} else {
 			s.unlinked.Do(func() {
 				cli.Note(s.cmd, "warning: some statements do not link to their articles, such as %s: %v.",
-					article.URL, err)
+					article.Link(), err)
 			})
 		}
 	}
