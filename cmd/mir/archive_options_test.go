@@ -207,6 +207,23 @@ func testFinishedDrafts(t *testing.T, n *newsroom) {
 	}
 }
 
+// testFilesWithoutCodes expects runs to respect that a file was named with --no-content-code.
+func testFilesWithoutCodes(_ *testing.T, n *newsroom) {
+	const private = " --type ISSUED_BY --no-content-code"
+	for i, name := range []string{"a", "b", "c", "d", "e"} {
+		n.write("photos/"+name+".jpg", photo(460+i, 400, ""))
+	}
+	n.run(0, "mir assert photos/a.jpg"+private)
+	n.run(0, "mir assert photos/[bc].jpg"+private)
+	n.run(0, "mir assert photos/d.jpg --skip-signed"+private)
+	n.run(0, "mir assert photos/e.jpg --dry-run"+private)
+	n.run(0, signPhotos+"--detail-code", "(signed: 1, already signed: 4)")
+	n.run(0, "rm .mir/imports.db; mir assert photos --type METHOD --scope camera", "(signed: 5)")
+	n.run(0, "mir assertion match photos/e.jpg --dry-run", "is complete")
+	n.run(0, "mir assertion match photos/a.jpg", "filled in: content code")
+	n.run(0, signPhotos+"--detail-code", "(codes added: 1, already signed: 4)")
+}
+
 func testWiderOptionsOnASite(_ *testing.T, n *newsroom) {
 	const options = "--exclude members --exclude-credit Wire"
 	n.publishPhotos(420, "/a.jpg", "/b.jpg", "/wire.jpg", "/closed.jpg", "/shared.jpg")

@@ -46,6 +46,7 @@ func TestArchives(t *testing.T) {
 		{"overlapasks", testOverlapAsks}, {"renamed", testRenamedExclusion}, {"lookups", testManyLookups},
 		{"finished", testFinishedDrafts},
 		{"tokens", testTokensInAFeed},
+		{"uncoded", testFilesWithoutCodes},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
@@ -104,6 +105,7 @@ func testFolder(t *testing.T, n *newsroom) {
 	n.write("in/old.jpg", old, "in/a/Plain.JPG", plain, "in/a/twin.jpg", plain, "in/empty.jpg", "", "in/report.txt", "A report",
 		"in/.hidden/a.txt", "hidden", "in/Thumbs.db", "thumbnails", "in/cut.jpg", photo(12, 300, "")[:900], "copy.jpg", photo(10, 180, ""))
 	n.run(0, `ln -s ../desk.key in/link; mir assert in/old.jpg --type ISSUED_BY --no-content-code --link https://$DOMAIN/old`)
+	n.run(0, "rm -r .mir/no-codes") // as if the codes were missing because an answer was lost
 	n.wantLinks(map[string]string{old: "/old"})
 	n.run(0, `mir assert in --type ISSUED_BY --include '*.{png,jpg}' --exclude '/a/tw*' --exclude 'c?t.*' --dry-run`,
 		"in/a/Plain.JPG", "(would sign: 1, would add codes: 1, not selected: 4, left out: 1)")

@@ -22,9 +22,14 @@ import (
 
 // plan describes the run's statement about a file, as far as the home has been asked.
 func (r *run) plan(f *file) *signing.Plan {
-	return &signing.Plan{
+	plan := &signing.Plan{
 		MediaType: f.cached.Facts.Type, Type: r.Type, Consent: r.Consent, Published: signing.PublishedIn(&f.status),
 	}
+	// The choice holds until the user publishes a code by naming the file again.
+	if r.withoutCodes[f.cached.Facts.Hash] && len(plan.Published) == 0 {
+		plan.Consent = signing.Consent{}
+	}
+	return plan
 }
 
 // openFamilies returns the families that a file may lack.

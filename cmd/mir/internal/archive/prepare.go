@@ -33,6 +33,10 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 		if r.choose(f); f.settled {
 			continue
 		}
+		isNamed := f.source == nil && f.download == nil
+		if isNamed && !r.Consent.Copies && !r.DryRun {
+			KeepWithoutCodes(r.cmd, r.Folder, f.cached.Facts.Hash)
+		}
 		f.ruledOutBy = r.known.rulingOut(f)
 		if same := first[f.cached.Facts.Hash]; same != nil {
 			if len(f.ruledOutBy) == 0 { // a copy among the drafts must not stop the finished picture

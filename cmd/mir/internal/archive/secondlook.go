@@ -64,6 +64,8 @@ type history struct {
 	known   *knownFolders
 	sources map[string]*baseline // for each argument that is a folder or a website
 	layouts map[string]layout    // for the same arguments, as this run has found them
+
+	withoutCodes map[string]bool // the hashes of the files that were named with --no-content-code
 }
 
 // recall reads the options of earlier runs, and finds the sources for which this run's are wider.
@@ -72,6 +74,9 @@ func (r *run) recall(args []string) (err error) {
 		return err
 	}
 	if r.known, err = r.saved.folders(&r.Options); err != nil {
+		return err
+	}
+	if r.withoutCodes, err = loadWithoutCodes(r.Folder); err != nil {
 		return err
 	}
 	r.sources = map[string]*baseline{}

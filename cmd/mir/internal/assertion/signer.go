@@ -102,6 +102,9 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 		return err
 	}
 	defer a.forgetPicture()
+	if !consentOf(signer.cmd).Copies && !signer.flags.dryRun { // first, because the answer may be lost
+		archive.KeepWithoutCodes(signer.cmd, signer.id.Folder(), a.hash)
+	}
 	err = signer.create("/assertions", request, request, payload, a.path)
 	if err != nil {
 		return signer.adviseOnRepeat(err, kind, a)
