@@ -41,7 +41,7 @@ var publicMarkers = map[string][]string{
 	"A title that you have typed": {"zztitle", "zzeditedtitle"},
 	"the reason for a withdrawal or a replacement": {"zzwithdrawal", "zzreplacement", "zzundone"},
 	"headline":                             {"zzheadline"},
-	"whole address, including any token":   {"zzarticle", "zztoken"},
+	"public address":                       {"zzarticle", "zztoken"},
 	"present and former names":             {"zzname", "zzrenamed"},
 	"verified domains":                     {"zzfirst", "zzsecond"},
 	"the type, the time, the subject":      {"zzclaimtype", "zzpublictype"},
