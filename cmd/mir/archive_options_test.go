@@ -222,6 +222,19 @@ func testFilesWithoutCodes(_ *testing.T, n *newsroom) {
 	n.run(0, "mir assertion match photos/e.jpg --dry-run", "is complete")
 	n.run(0, "mir assertion match photos/a.jpg", "filled in: content code")
 	n.run(0, signPhotos+"--detail-code", "(codes added: 1, already signed: 4)")
+
+	// Without codes, a labelled copy of a fake cannot be compared, so a run must not claim it.
+	n.write("fake.jpg", photo(466, 400, ""), "mixed/copy.jpg", photo(466, 300, ""), "mixed/fake.jpg", photo(467, 400, ""))
+	n.run(0, "mir assert fake.jpg --type NOT_ISSUED_BY")
+	n.run(0, "mir assert mixed/fake.jpg --type NOT_ISSUED_BY --no-content-code")
+	n.run(0, "mir assert mixed/copy.jpg --type METHOD --scope AI-generated --no-content-code")
+	n.run(1, "mir assert mixed --type ISSUED_BY", "name it alone with that flag", "(held back: 1, failed: 1)")
+	n.run(0, "mir assert mixed/copy.jpg"+private)
+	n.run(0, "mir assert mixed --type ISSUED_BY", "(already signed: 1, held back: 1)")
+
+	// The changelog's step saves the choice for a file that is already signed.
+	n.run(0, "rm -r .mir/no-codes; mir assert photos/b.jpg photos/c.jpg photos/d.jpg --skip-signed"+private)
+	n.run(0, signPhotos+"--detail-code", "(already signed: 5)")
 }
 
 func testWiderOptionsOnASite(_ *testing.T, n *newsroom) {

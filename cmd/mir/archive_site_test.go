@@ -171,6 +171,8 @@ func testTokensInAFeed(t *testing.T, n *newsroom) {
 		{"/d?utm_source=rss", "", "/d"},
 		{"/read?id=5&key=secret", "", ""},
 		{"/read?id=6&key=secret", "/", ""},
+		{"/g?key=secret&utm_source=rss", "/g?key=secret&utm_source=rss", ""}, // the page repeats the request
+		{"/h?key=secret", "#", ""},
 	}
 	feed := "<rss><channel>"
 	for i, a := range articles {
@@ -184,7 +186,7 @@ func testTokensInAFeed(t *testing.T, n *newsroom) {
 	}
 	n.publish("/feed?key=secret", feed+"</channel></rss>")
 	n.serve(n)
-	n.run(0, signFeed, "(signed: 6)")
+	n.run(0, signFeed, "(signed: 8)")
 	for i, a := range articles {
 		want := "Published on 1 May 2020 in “The harbour reopens”."
 		if a.link != "" {

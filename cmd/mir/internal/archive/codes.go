@@ -25,8 +25,7 @@ func (r *run) plan(f *file) *signing.Plan {
 	plan := &signing.Plan{
 		MediaType: f.cached.Facts.Type, Type: r.Type, Consent: r.Consent, Published: signing.PublishedIn(&f.status),
 	}
-	// The choice holds until the user publishes a code by naming the file again.
-	if r.withoutCodes[f.cached.Facts.Hash] && len(plan.Published) == 0 {
+	if r.staysWithoutCodes(f) {
 		plan.Consent = signing.Consent{}
 	}
 	return plan
@@ -48,6 +47,10 @@ func (r *run) missingRecords(f *file) (records []signing.Record) {
 
 // code computes the codes that a file needs, unless the cache has them.
 func (r *run) code(ctx context.Context, f *file) error {
+	if r.wouldClaimUnseen(f) {
+		return errors.New("it cannot be compared with the files that you have denied, because you have named it " +
+			"with --no-content-code (to sign it anyway, name it alone with that flag)")
+	}
 	needed := slices.DeleteFunc(r.openFamilies(f), f.cached.Facts.Made.IsReady)
 	if len(needed) == 0 {
 		return nil

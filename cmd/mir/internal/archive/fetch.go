@@ -58,7 +58,11 @@ func fetchDocument[T any](
 ) (content T, changed bool, _ error) {
 	// A feed and a sitemap give the same page different versions. The first word changes when more
 	// is read.
-	key := "document3 " + s.start + " " + of.URL
+	form := "list4 "
+	if _, isPage := any(content).(shownPage); isPage {
+		form = "document3 "
+	}
+	key := form + s.start + " " + of.URL
 	cached, header := s.cache.get(key), http.Header{"Accept-Encoding": {"gzip"}}
 	known := json.Unmarshal(cached.Content, &content) == nil
 	page, isPage := any(content).(shownPage)

@@ -34,8 +34,8 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 			continue
 		}
 		isNamed := f.source == nil && f.download == nil
-		if isNamed && !r.Consent.Copies && !r.DryRun {
-			KeepWithoutCodes(r.cmd, r.Folder, f.cached.Facts.Hash)
+		if isNamed && !r.Consent.Copies && !r.DryRun && !r.cannotKeepChoice {
+			r.cannotKeepChoice = !KeepWithoutCodes(r.cmd, r.Folder, f.cached.Facts.Hash)
 		}
 		f.ruledOutBy = r.known.rulingOut(f)
 		if same := first[f.cached.Facts.Hash]; same != nil {

@@ -65,7 +65,8 @@ type history struct {
 	sources map[string]*baseline // for each argument that is a folder or a website
 	layouts map[string]layout    // for the same arguments, as this run has found them
 
-	withoutCodes map[string]bool // the hashes of the files that were named with --no-content-code
+	withoutCodes     map[string]bool // the hashes of the files that were named with --no-content-code
+	cannotKeepChoice bool            // further ones cannot be saved, and the user has been told
 }
 
 // recall reads the options of earlier runs, and finds the sources for which this run's are wider.

@@ -309,6 +309,10 @@ func (s *site) publicAddress(address *url.URL, listed website.Entry, canonical s
 	if err != nil || original.RequestURI() == "/" { // some sites name their front page in every article
 		return ""
 	}
+	dropTracking(original)
+	if original.RawQuery != "" && original.RawQuery == address.RawQuery {
+		return "" // the page may only have repeated the request
+	}
 	return original.String()
 }
 
