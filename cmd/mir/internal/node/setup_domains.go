@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/net/publicsuffix"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/node"
@@ -25,6 +26,10 @@ func checkOwnDomains(cmd *cobra.Command, domains []string) (err error) {
 	for i, name := range domains {
 		if domains[i], err = cli.DomainFlag(flagOwnDomain, strings.TrimSpace(name)); err != nil {
 			return err
+		}
+		if suffix, _ := publicsuffix.PublicSuffix(domains[i]); suffix == domains[i] {
+			return cli.WithHint("anybody can register names below "+suffix+", so it is not your own domain",
+				"Give the whole name that you have registered, such as yours."+suffix+".")
 		}
 	}
 	if len(domains) > 0 && cli.Getenv(cmd, envExempt) != "" {
