@@ -198,13 +198,15 @@ func testFinishedDrafts(t *testing.T, n *newsroom) {
 		"echo finished e > drafts/e.txt; echo finished f > f.txt",
 		"mv drafts/e.txt 2026; rmdir drafts",
 		"mkdir drafts; cp 2026/a.txt drafts; echo finished g > g.txt",
-		"rm -r drafts; mkdir 2028; echo finished h > 2028/h.txt",
 	} {
 		output := n.run(0, "(cd photos; "+change+"); "+nightly, "(signed: 1, ")
 		if strings.Contains(output, "warning") {
 			t.Errorf("after %s, the run prints:\n%s\nwant no warning", change, output)
 		}
 	}
+	// This cannot be told from a renamed folder whose files have all been replaced.
+	n.run(0, "(cd photos; rm -r drafts; mkdir 2028; echo finished h > 2028/h.txt); "+nightly, "(signed: 1, ",
+		"the excluded folder photos/drafts is gone")
 }
 
 // testFilesWithoutCodes expects runs to respect that a file was named with --no-content-code.

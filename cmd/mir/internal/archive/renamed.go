@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -61,6 +62,9 @@ func (r *run) survey(arg string, earlier *baseline) (now layout, renamed []renam
 	if earlier != nil {
 		renamed = w.renamings(ctx, earlier.Layout, now)
 	}
+	if earlier != nil && len(renamed) == 0 {
+		r.vanished = append(r.vanished, w.vanished(earlier.Layout, now)...)
+	}
 	if len(now.Excluded) == 0 {
 		now = layout{}
 	}
@@ -119,6 +123,32 @@ func (w *walker) renamings(ctx context.Context, before, now layout) (found []ren
 		}
 	}
 	return found
+}
+
+// vanished returns the excluded folders that are gone, if a new folder has appeared meanwhile.
+func (w *walker) vanished(before, now layout) (names []string) {
+	isNew := func(relative string) bool {
+		_, isOld := slices.BinarySearch(before.Open, relative)
+		return !isOld
+	}
+	if !slices.ContainsFunc(now.Open, isNew) {
+		return nil
+	}
+	for _, relative := range slices.Sorted(maps.Keys(before.Excluded)) {
+		if _, err := os.Stat(filepath.Join(w.root, relative)); errors.Is(err, fs.ErrNotExist) {
+			names = append(names, filepath.Join(w.name, relative))
+		}
+	}
+	return names
+}
+
+// warnOfVanished covers a renamed folder that has none of its earlier files. That looks just like a
+// deleted folder beside a new one, which must not stop a nightly run.
+func (r *run) warnOfVanished() {
+	if len(r.vanished) > 0 && !r.DryRun && r.report.count(signed) > 0 {
+		r.report.note("warning: the excluded folder %s is gone. That is fine if you have deleted it. If you have "+
+			"renamed it, this run has signed its files.", r.vanished[0])
+	}
 }
 
 // samples returns the path and the size of the first files under a folder, or of all if most is 0.

@@ -64,6 +64,8 @@ type history struct {
 	known   *knownFolders
 	sources map[string]*baseline // for each argument that is a folder or a website
 	layouts map[string]layout    // for the same arguments, as this run has found them
+	// vanished has the excluded folders that are gone, and that no new folder resembles.
+	vanished []string
 
 	withoutCodes     map[string]bool // the hashes of the files that were named with --no-content-code
 	cannotKeepChoice bool            // further ones cannot be saved, and the user has been told
