@@ -251,8 +251,7 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 	}
 	if r.static && cmd.Flags().Changed("domain") && !cmd.Flags().Changed("seed") {
 		return cli.WithHint("--static needs the seed of the keys that you have published",
-			"Add the --seed that mir conformance publish has printed. If it has printed none, add --seed "+
-				vectors.DefaultSeed+".")
+			"Add the --seed that mir conformance publish has printed. If you no longer have it, publish new records.")
 	}
 	if cli.WantsJSON(cmd) && !cmd.Flags().Changed("format") {
 		r.output.format = string(report.JSON)
@@ -346,7 +345,7 @@ func runConformance(r *conformanceRun) (err error) {
 func (r *conformanceRun) report(
 	ctx context.Context, out *conformanceFiles, result *conformance.Result, target string,
 ) error {
-	result.Target, result.Seed, result.Suffix, result.Version = target, r.seed, r.suffix, suiteVersion()
+	result.Target, result.Seed, result.Suffix, result.Version = target, r.shownSeed(), r.suffix, suiteVersion()
 	if err := out.write(result); err != nil {
 		return cli.Misuse(err)
 	}

@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -48,10 +49,19 @@ func (r *conformanceRun) again() string {
 		return ""
 	}
 	line := "mir conformance" + r.flags
-	if r.seed != vectors.DefaultSeed || r.static {
-		line += " --seed " + cli.ShellQuote(r.seed)
+	if r.static || r.seed != vectors.DefaultSeed {
+		line += " --seed " + cli.ShellQuote(cmp.Or(r.shownSeed(), "SEED"))
 	}
 	return line
+}
+
+// shownSeed returns the seed for a report. It is "" for a secret one with --static, because reports
+// are passed on, and that seed gives the private keys of names that stay published.
+func (r *conformanceRun) shownSeed() string {
+	if r.static && r.seed != vectors.DefaultSeed {
+		return ""
+	}
+	return r.seed
 }
 
 // partialTarget is a target that takes only some cases of its kinds.
