@@ -24,10 +24,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"net/url"
 	"os"
 	"slices"
+
+	"golang.org/x/sync/semaphore"
 
 	"mirnode/client"
 	"mirnode/discovery"
@@ -47,6 +50,10 @@ import (
 // ErrUnreadable is wrapped by the error for a picture or a recording whose copies cannot be searched for,
 // because it is damaged, blank, or needs a program that is not installed. Trying again does not help.
 var ErrUnreadable = errors.New("the file has no content code")
+
+// mostAtOnce bounds the checks that ask public nodes at the same time. With more, some would lose every
+// race for the rate limit, and fail.
+const mostAtOnce = 8
 
 // Options are the settings of a [Reader]. The zero value is ready for use.
 type Options struct {
@@ -78,8 +85,9 @@ type Options struct {
 // nodes answer well, and caches domains' keys.
 type Reader struct {
 	nodes       *nearby.Nodes
-	domains     *verify.Domains // nil if none may be asked
-	mirror      *declaredMirror // nil if there is none
+	domains     *verify.Domains     // nil if none may be asked
+	mirror      *declaredMirror     // nil if there is none
+	turns       *semaphore.Weighted // of the checks that are asking a node
 	onlyHash    bool
 	searchSound bool
 	language    *language.Language // nil for English
@@ -92,8 +100,10 @@ func New(nodes string, o Options) (*Reader, error) {
 		o.Discovery.Proxy = http.ProxyFromEnvironment
 	}
 	r := &Reader{onlyHash: o.OnlyHash, searchSound: o.SearchSound, language: language.Match(o.Language)}
+	r.turns = semaphore.NewWeighted(mostAtOnce)
 	var err error
 	if o.OwnMirror != "" {
+		r.turns = semaphore.NewWeighted(math.MaxInt64) // a mirror has no rate limit
 		if r.mirror, err = declareMirror(&o); err != nil {
 			return nil, err
 		}
@@ -126,6 +136,7 @@ type Result struct {
 
 // Check hashes a file, searches for the files that it may be a copy of, compares it with them, and
 // returns the answer. If no node has a complete answer, it returns the best one, whose sentences say so.
+// Up to eight checks ask public nodes at a time, and further ones wait for their turn.
 //
 // Each statement says whether it was Verified here. If its signed records refute a node's answer, the next
 // node is asked. If none is left, the error names the node, and wraps [client.ErrAnswer].
@@ -145,6 +156,10 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	if r.searchSound {
 		file.SearchSound(ctx)
 	}
+	if err := r.turns.Acquire(ctx, 1); err != nil {
+		return nil, err
+	}
+	defer r.turns.Release(1)
 	question := check.Question{Hash: hash, File: file, Domains: r.domains, OwnMirror: r.mirror != nil}
 	reply, err := nearby.AskPatiently(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
 		return r.checkAt(ctx, node, question)

@@ -218,17 +218,29 @@ func TestJavaScriptWaitsOnlyForItsLastNode(t *testing.T) {
 	}
 }
 
-func TestGoWaitsForTheRateLimitOfARealNode(t *testing.T) {
+func TestJavaScriptQueuesItsChecks(t *testing.T) {
+	out, err := proctest.NodeJS(t.Context(), t, "testdata/folder.mjs").Output()
+	if want := "at most 8 at once, 150 answered, 150 failed\n"; err != nil || string(out) != want {
+		t.Errorf("the script printed %q (%v), want %q", out, err, want)
+	}
+}
+
+func TestGoChecksAFolderAtOnceWithinTheDefaultLimits(t *testing.T) {
+	testtier.Scenario(t)
 	bubble.Test(t, func(t *testing.T) {
-		flags := func(int) []string { return []string{"--limits-read-per-second=20", "--limits-read-burst=40"} }
+		flags := func(int) []string { return []string{"--limits-read-per-second=200", "--limits-read-burst=2000"} }
 		c := clustertest.Start(t, cluster.Options{Flags: flags})
 		c.AwaitReady(0)
 		r, file := newReader(t, c.Node(0).URL, reader.Options{}), writePicture(t)
-		for i := range 20 {
-			if _, err := r.Check(t.Context(), file); err != nil {
-				t.Fatalf("check %d returned %v, want an answer", i+1, err)
-			}
+		var checks sync.WaitGroup
+		for i := range 200 { // together they need far longer than one request waits
+			checks.Go(func() {
+				if _, err := r.Check(t.Context(), file); err != nil {
+					t.Errorf("check %d returned %v, want an answer", i+1, err)
+				}
+			})
 		}
+		checks.Wait()
 	})
 }
 

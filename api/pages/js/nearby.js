@@ -54,8 +54,11 @@ function rankOf(error) {
   return status === 421 ? 3 : 1;
 }
 
-/** Tells whether a node is busy, and says when to come back. @param {unknown} error @returns {error is NodeError} */
-const asksToWait = (error) => error instanceof NodeError && rankOf(error) === 0 && Boolean(error.retryAfter);
+/** Returns the milliseconds after which a busy node expects to have room, or Infinity. @param {unknown} error */
+function pauseAfter(error) {
+  const seconds = error instanceof NodeError && rankOf(error) === 0 ? error.retryAfter : undefined;
+  return seconds ? 1000 * Math.max(1, seconds) : Infinity;
+}
 
 /** A client whose requests each wait for a busy node, for at most the timeout in all. */
 class PatientClient extends Client {
@@ -74,7 +77,7 @@ class PatientClient extends Client {
       try {
         return await super.request(method, path, body);
       } catch (error) {
-        const pause = asksToWait(error) ? 1000 * Math.max(1, Number(error.retryAfter)) : Infinity;
+        const pause = pauseAfter(error);
         if (pause > left) throw error;
         left -= pause;
         await new Promise((resolve) => setTimeout(resolve, pause));
@@ -199,13 +202,13 @@ export class Nodes {
     }
     if (best) return best;
     failures.sort((a, b) => rankOf(a.error) - rankOf(b.error));
-    const [first] = failures;
-    if (asksToWait(first.error) && 1000 * Number(first.error.retryAfter) <= this.#timeout) {
+    const busy = failures.find(({ error }) => pauseAfter(error) <= this.#timeout);
+    if (busy) {
       try {
-        const node = await this.#locate(first.name);
+        const node = await this.#locate(busy.name);
         return { ...(await question(new PatientClient(node, this.#timeout), node)), node };
       } catch (error) {
-        first.error = error;
+        busy.error = error;
       }
     }
     const errors = failures.map(({ error }) => error);

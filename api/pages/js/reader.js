@@ -4,6 +4,7 @@ import { gatherEvidence, queryOf } from "./evidence.js";
 import { hashFile } from "./mir.js";
 import { Nodes } from "./nearby.js";
 import { prepare } from "./prepare.js";
+import { Turns } from "./turns.js";
 import { Domains, mentioned, OwnMirror, verifyAnswer } from "./verify.js";
 
 /** @typedef {import("./mir/client.js").Coverage} Coverage */
@@ -116,6 +117,9 @@ async function checkAt(node, hash, copy, domainsFor, language) {
   return { value: answer, coverage, lacks: unbacked || (incomplete && !onlySilence) };
 }
 
+/** More checks at once would exceed a node's limits, and their codes would keep the requests of others waiting. */
+const MOST_AT_ONCE = 8;
+
 /**
  * Asks the fastest of some nodes, and moves on when a node is down, busy, not current, or does not keep a
  * record. If no other node answers, each request waits for a busy one for up to the timeout. It sends no credentials.
@@ -125,6 +129,7 @@ export class Reader {
   #nodes;
   #domains;
   #mirror;
+  #turns = new Turns(MOST_AT_ONCE);
 
   /**
    * @param {string} nodes up to 16 addresses, with commas between them; in Node.js, domains work too
@@ -153,6 +158,7 @@ export class Reader {
   /**
    * Hashes a file, searches for the files that it may be a copy of, compares it with them, and returns the answer.
    * The file is not sent. A search that fails is an error, which is a TypeError if the file itself is the cause.
+   * Up to eight checks run at a time, and further ones wait for their turn.
    * @param {Blob | Uint8Array | ArrayBuffer} file
    * @param {object} [options]
    * @param {Pixels} [options.pixels] Node.js needs these for a picture
@@ -167,13 +173,15 @@ export class Reader {
       throw new TypeError("check takes a Blob or the bytes of a file");
     }
     const blob = file instanceof Blob ? file : new Blob([/** @type {BlobPart} */ (file)]);
-    const hash = await hashFile(blob);
-    const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
-    const { value, node } = await this.#nodes.ask(async (client, url) => {
-      await this.#mirror?.confirm(client);
-      return checkAt(client, hash, copy, (coverage) => this.#domainsAt(client, url, coverage), language);
+    return this.#turns.take(async () => {
+      const hash = await hashFile(blob);
+      const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
+      const { value, node } = await this.#nodes.ask(async (client, url) => {
+        await this.#mirror?.confirm(client);
+        return checkAt(client, hash, copy, (coverage) => this.#domainsAt(client, url, coverage), language);
+      });
+      return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
     });
-    return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
   }
 
   /**

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"mirnode/client"
 	"mirnode/internal/base/retry"
@@ -19,11 +20,14 @@ func AskPatiently[T any](ctx context.Context, n *Nodes, question func(Node) (Rep
 	if !failed {
 		return reply, err
 	}
-	busy := &failure.Attempts[0]
-	refusal, refused := errors.AsType[*client.Error](busy.Err)
-	if !refused || !worthWaiting(retry.Outcome{Status: refusal.Status, After: refusal.RetryAfter}) {
+	first := slices.IndexFunc(failure.Attempts, func(a Attempt) bool {
+		refusal, refused := errors.AsType[*client.Error](a.Err)
+		return refused && worthWaiting(retry.Outcome{Status: refusal.Status, After: refusal.RetryAfter})
+	})
+	if first < 0 {
 		return reply, err
 	}
+	busy := &failure.Attempts[first]
 	node, err := n.locate(ctx, busy.Name)
 	if err == nil {
 		node.Client = node.patient

@@ -210,6 +210,7 @@ export declare class Reader {
     /**
      * Hashes a file, searches for the files that it may be a copy of, compares it with them, and returns the answer.
      * The file is not sent. A search that fails is an error, which is a TypeError if the file itself is the cause.
+     * Up to eight checks run at a time, and further ones wait for their turn.
      * @param {Blob | Uint8Array | ArrayBuffer} file
      * @param {object} [options]
      * @param {Pixels} [options.pixels] Node.js needs these for a picture
