@@ -10,6 +10,8 @@ import (
 	"os"
 	"sync"
 	"testing"
+
+	"mirnode/internal/base/proxied"
 )
 
 // testEditedFiles edits pictures as photo tools do, which keep a file's size and time.
@@ -54,7 +56,7 @@ func testEditDuringARun(t *testing.T, n *newsroom) {
 		if r.URL.Path == "/assertions/check" {
 			edit()
 		}
-		proxy.ServeHTTP(w, r)
+		proxied.Serve(proxy, w, r)
 	}))
 	defer front.Close()
 	n.run(1, "mir assert a.txt b.txt --type ISSUED_BY --api-key-file desk.key --node "+front.URL,

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"mirnode/internal/base/proxied"
 )
 
 func testNamedFilesAreChecked(t *testing.T, agency *newsroom) {
@@ -104,7 +106,7 @@ func testManyNamedFiles(t *testing.T, n *newsroom) {
 			w.WriteHeader(http.StatusBadGateway)
 			return
 		}
-		proxy.ServeHTTP(w, r)
+		proxied.Serve(proxy, w, r)
 	}))
 	defer front.Close()
 	sign := "mir assert in/* --retry-for 0 --api-key-file desk.key --node " + front.URL

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"mirnode/internal/base/proxied"
 )
 
 // testManyLookups counts the requests for known files, also at a node that sends no records with its answers.
@@ -36,7 +38,7 @@ func testManyLookups(t *testing.T, n *newsroom) {
 			body, _ := io.ReadAll(r.Body)
 			r.Body = io.NopCloser(bytes.NewReader(bytes.Replace(body, []byte(`"records"`), []byte(`"unknown"`), 1)))
 		}
-		proxy.ServeHTTP(w, r)
+		proxied.Serve(proxy, w, r)
 	}))
 	defer front.Close()
 	const withKey = "MIR_API_KEY=$(cat desk.key) "

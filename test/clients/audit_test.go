@@ -23,6 +23,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/base/proxied"
 	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
@@ -312,7 +313,7 @@ func TestPrintedWebhook(t *testing.T) {
 			w.WriteHeader(http.StatusGone)
 			return
 		}
-		forward.ServeHTTP(w, r)
+		proxied.Serve(forward, w, r)
 	}))
 	certificate, err := c.Certificate(shop.domain)
 	c.Must(err)
