@@ -61,8 +61,8 @@ type asking struct {
 
 // CollectCosignatures asks the admitted peers to cosign the local log's checkpoint, and stores
 // their cosignatures with it. It does nothing while all have cosigned the present checkpoint, nor
-// within CollectEvery of the last round. Peers that are behind or away are asked again in later
-// rounds, with growing pauses. It returns how many cosigned in this round.
+// within CollectEvery of the last round. Peers that refuse are asked again with growing pauses,
+// and those that are away as soon as they are back. It returns how many cosigned in this round.
 func (m *Mirror) CollectCosignatures(ctx context.Context) (int, error) {
 	logStatus, ok := m.store.LogStatus(m.own.Origin.String())
 	c := &m.collect
@@ -84,7 +84,7 @@ func (m *Mirror) CollectCosignatures(ctx context.Context) (int, error) {
 		if c.tries[p.Domain].origin != p.Origin {
 			delete(c.tries, p.Domain) // a peer that has begun its next log deserves a new try
 		}
-		if c.lines[p.Domain] == nil && !now.Before(c.tries[p.Domain].next) {
+		if c.lines[p.Domain] == nil && !now.Before(c.tries[p.Domain].next) && !m.registry.Away(p.Domain) {
 			round = append(round, &asking{peer: p, old: c.old[p.Domain]})
 		}
 	}
@@ -129,6 +129,11 @@ func (m *Mirror) keepCosignatures(
 		if a.line == nil && checkpoint.Size < a.old && a.old <= now.Size {
 			// the log grew meanwhile, and the peer is ahead of the checkpoint that it was asked to
 			// cosign
+			delete(c.tries, domain)
+			continue
+		}
+		if a.line == nil && m.registry.Away(domain) {
+			// The registry spaces the requests to this peer. A pause of our own would outlast its return.
 			delete(c.tries, domain)
 			continue
 		}

@@ -93,6 +93,8 @@ type Registry interface {
 	Peer(domain string) (peers.Peer, bool)
 	// OriginKey returns the verifier of an admitted origin's checkpoints, earlier epochs included.
 	OriginKey(origin string) (note.Verifier, bool)
+	// Away reports whether routine requests should skip a peer that keeps failing.
+	Away(domain string) bool
 	// Complain records what a peer did wrong although it answers. The text is for the operator.
 	Complain(domain string, err error)
 	// HeldUp records why a peer's log is not taken although the peer did nothing wrong; nil clears

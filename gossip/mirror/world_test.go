@@ -154,7 +154,8 @@ func (b *registry) NamedDomains() map[string]bool {
 // Blocked takes every removal for a block, so there are no past observers.
 func (b *registry) Blocked(domain string) bool { return !b.NamedDomains()[domain] }
 
-// No peer has closed, has retired a log, or is relayed.
+// No peer counts as away, has closed, has retired a log, or is relayed.
+func (*registry) Away(string) bool                                    { return false }
 func (*registry) Closed(string) bool                                  { return false }
 func (*registry) AllClosed() bool                                     { return false }
 func (*registry) Retired(string) (peers.RetiredLog, bool)             { return peers.RetiredLog{}, false }

@@ -229,6 +229,10 @@ var stories = []namedStory{
 		"founders 2; claim shop a u1; resolver-invents a portal; theft shop b b; resolver-lags a; rotate-remove shop a; epilogue",
 	},
 	{
+		"PeersCosignAgainSoonAfterAnOutage",
+		"claim shop a u1; isolate a; claim bakery a u2; rotate-remove bakery a; claim bakery a u3; wait 11m",
+	},
+	{
 		"AWithdrawalNeedsNoHome",
 		"assert herald a f1; night 25h; close a; revoke-at herald b",
 	},
