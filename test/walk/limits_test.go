@@ -91,8 +91,9 @@ func (w *world) findClaimLimits(c *claim) {
 }
 
 func (w *world) findStatementLimits(s *statement) {
-	// No successor vouches for a thief's statement, and a slow clock dates the key's removal before it.
-	if s.forged && w.behind > 0 {
+	// No successor vouches for a thief's statement, and a clock that is behind the home's dates the
+	// key's removal before it.
+	if s.forged && w.skew() > 0 {
 		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
 	}
 }

@@ -14,6 +14,9 @@ func rehearse(m *member, _ []string) error {
 	if status, _ := m.get("/readyz"); status != http.StatusOK || m.resolverDown {
 		return errPointless // the copy could not find its original
 	}
+	if len(m.peers()) == 0 {
+		return errPointless // the restored copy of a node without peers refuses to start
+	}
 	if err := backUp(m, nil); err != nil {
 		return err
 	}
