@@ -25,13 +25,13 @@ function isCurrent({ coverage }) {
 const logsBehind = ({ coverage }) =>
   (coverage?.missing ?? 0) + Math.max(coverage?.stale ?? 0, coverage?.silent?.nodes ?? 0);
 
-/** Waits until a probe ends or the time is up. @param {Set<Promise<void>>} probes @param {number} milliseconds */
-async function waitForAny(probes, milliseconds) {
+/** Waits until a task ends or the time is up. @param {Set<Promise<void>>} tasks @param {number} milliseconds */
+async function waitForAny(tasks, milliseconds) {
   let timer;
   const timeUp = new Promise((resolve) => {
     timer = setTimeout(resolve, milliseconds);
   });
-  await Promise.race([...probes, timeUp]);
+  await Promise.race([...tasks, timeUp]);
   clearTimeout(timer);
 }
 
@@ -93,6 +93,8 @@ export class Nodes {
   #located = new Map();
   /** @type {Race | undefined} */
   #race;
+  /** Ends with the last question that waits for a busy node. */
+  #lastTurn = Promise.resolve();
 
   /** @param {string} list of addresses or domains @param {number} timeout in milliseconds */
   constructor(list, timeout) {
@@ -172,6 +174,19 @@ export class Nodes {
   }
 
   /**
+   * Asks a busy node again, once the earlier questions have had their turn, or after the timeout.
+   * @template T @param {string} name @param {(client: Client, url: string) => Promise<Reply<T>>} question
+   */
+  #askPatiently(name, question) {
+    const reply = waitForAny(new Set([this.#lastTurn]), this.#timeout).then(async () => {
+      const node = await this.#locate(name);
+      return { ...(await question(new PatientClient(node, this.#timeout), node)), node };
+    });
+    this.#lastTurn = Promise.allSettled([reply]).then(() => {});
+    return reply;
+  }
+
+  /**
    * Returns the first complete reply, or else the best incomplete one. If there is none, it waits for a busy node.
    * Otherwise it throws the most useful refusal, or an AggregateError if there is no useful one.
    * @template T @param {(client: Client, url: string) => Promise<Reply<T>>} question
@@ -205,8 +220,7 @@ export class Nodes {
     const busy = failures.find(({ error }) => pauseAfter(error) <= this.#timeout);
     if (busy) {
       try {
-        const node = await this.#locate(busy.name);
-        return { ...(await question(new PatientClient(node, this.#timeout), node)), node };
+        return await this.#askPatiently(busy.name, question);
       } catch (error) {
         busy.error = error;
       }

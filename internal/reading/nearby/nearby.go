@@ -46,6 +46,7 @@ type Node struct {
 type Nodes struct {
 	names    []string
 	settings discovery.Config
+	turn     chan struct{} // is held by the question that waits for a busy node
 
 	mu      sync.Mutex
 	race    *race           // the latest one
@@ -75,7 +76,7 @@ func IsDomain(name string) bool {
 // reaches addresses, and may be nil. A domain's node is found and reached as the settings allow.
 // No redirect is followed, so a question goes only to a node in the list.
 func New(list string, sender *http.Client, settings discovery.Config) (*Nodes, error) {
-	n := &Nodes{settings: settings, located: map[string]Node{}}
+	n := &Nodes{settings: settings, turn: make(chan struct{}, 1), located: map[string]Node{}}
 	for name := range strings.SplitSeq(list, ",") {
 		if name = strings.TrimSpace(name); name != "" && !slices.Contains(n.names, name) {
 			n.names = append(n.names, name)

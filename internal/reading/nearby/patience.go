@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/base/retry"
@@ -28,6 +29,7 @@ func AskPatiently[T any](ctx context.Context, n *Nodes, question func(Node) (Rep
 		return reply, err
 	}
 	busy := &failure.Attempts[first]
+	defer n.awaitTurn(ctx)()
 	node, err := n.locate(ctx, busy.Name)
 	if err == nil {
 		node.Client = node.patient
@@ -42,6 +44,18 @@ func AskPatiently[T any](ctx context.Context, n *Nodes, question func(Node) (Rep
 	}
 	reply.Node = node
 	return reply, nil
+}
+
+// awaitTurn lets the questions wait for a busy node one after another. Otherwise the one that wakes first,
+// and its successors, would use up the rate limit every time. After [Timeout], a question goes ahead anyway.
+func (n *Nodes) awaitTurn(ctx context.Context) (done func()) {
+	select {
+	case n.turn <- struct{}{}:
+		return func() { <-n.turn }
+	case <-time.After(Timeout):
+	case <-ctx.Done():
+	}
+	return func() {}
 }
 
 // worthWaiting reports whether a node is busy, and expects to have room soon.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,12 +32,16 @@ func (l *limited) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-// askThrice puts a question that takes three requests.
-func askThrice(ctx context.Context, t *testing.T, list string, node *limited) (string, error) {
+func newNodes(t *testing.T, list string, node *limited) *nearby.Nodes {
 	nodes, err := nearby.New(list, &http.Client{Transport: node}, discovery.Config{})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return nodes
+}
+
+// askThrice puts a question that takes three requests.
+func askThrice(ctx context.Context, nodes *nearby.Nodes) (string, error) {
 	reply, err := nearby.AskPatiently(ctx, nodes, func(node nearby.Node) (none nearby.Reply[int], _ error) {
 		for range 3 {
 			answer, err := node.Client.Do(ctx, client.Request{Path: "/assertions"})
@@ -73,7 +78,7 @@ func TestAReaderWaitsOnlyForItsLastNode(t *testing.T) {
 				defer cancel()
 				began := time.Now()
 				node := &limited{bucket: rate.NewLimiter(rate.Every(test.every), 1), retryAfter: test.retryAfter}
-				got, err := askThrice(ctx, t, test.nodes, node)
+				got, err := askThrice(ctx, newNodes(t, test.nodes, node))
 				if took := time.Since(began); got != test.want || took != test.took {
 					t.Errorf("the answer is from %q after %v (%v), want %q after %v", got, took, err, test.want, test.took)
 				}
@@ -84,4 +89,23 @@ func TestAReaderWaitsOnlyForItsLastNode(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestNoQuestionLosesEveryRaceForTheRateLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := newNodes(t, "https://limited.test", &limited{bucket: rate.NewLimiter(9, 90), retryAfter: "1"})
+		var workers sync.WaitGroup
+		for worker := range 8 {
+			workers.Go(func() {
+				time.Sleep(time.Duration(worker) * time.Millisecond) // on synctest's clock, so that they wake in order
+				for i := range 100 {
+					if _, err := askThrice(t.Context(), nodes); err != nil {
+						t.Errorf("question %d of worker %d returned %v, want an answer", i, worker, err)
+						return
+					}
+				}
+			})
+		}
+		workers.Wait()
+	})
 }
