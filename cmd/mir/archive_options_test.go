@@ -205,8 +205,9 @@ func testFinishedDrafts(t *testing.T, n *newsroom) {
 		}
 	}
 	// This cannot be told from a renamed folder whose files have all been replaced.
-	n.run(0, "(cd photos; rm -r drafts; mkdir 2028; echo finished h > 2028/h.txt); "+nightly, "(signed: 1, ",
-		"the excluded folder photos/drafts is gone")
+	const warning = "the excluded folder photos/drafts is gone"
+	n.run(0, "(cd photos; rm -r drafts; mkdir 2028; echo finished h > 2028/h.txt); "+nightly+" --dry-run", warning)
+	n.run(0, nightly+" --json", warning)
 }
 
 // testFilesWithoutCodes expects runs to respect that a file was named with --no-content-code.

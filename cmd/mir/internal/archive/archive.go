@@ -201,7 +201,6 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err == nil && (o.DryRun || len(first)+len(r.widened) > 0) { // a nightly run often has nothing to exclude
 		r.warnOfUnmatched()
 	}
-	r.warnOfVanished()
 	if !o.DryRun && r.report.count(signed)+r.report.count(signedBefore) > 0 {
 		err = cmp.Or(err, c.put(first))
 	}

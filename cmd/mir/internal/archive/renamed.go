@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"mirnode/cmd/mir/internal/cli"
 )
 
 // This file recognises an excluded folder that has been renamed, so that its pattern no longer
@@ -145,9 +147,9 @@ func (w *walker) vanished(before, now layout) (names []string) {
 // warnOfVanished covers a renamed folder that has none of its earlier files. That looks just like a
 // deleted folder beside a new one, which must not stop a nightly run.
 func (r *run) warnOfVanished() {
-	if len(r.vanished) > 0 && !r.DryRun && r.report.count(signed) > 0 {
-		r.report.note("warning: the excluded folder %s is gone. That is fine if you have deleted it. If you have "+
-			"renamed it, this run has signed its files.", r.vanished[0])
+	if len(r.vanished) > 0 {
+		cli.Note(r.cmd, "warning: the excluded folder %s is gone. That is fine if you have deleted it. If you have "+
+			"renamed it, its files are no longer excluded.", r.vanished[0])
 	}
 }
 

@@ -123,8 +123,12 @@ func (r *run) mayAsk() bool { return !r.Yes && cli.Attended(r.cmd) && !cli.Wants
 // agree decides what the run may publish, before it begins. It asks if somebody can answer, and
 // saves the options that need no second look or have had one. The error ends the command.
 func (r *run) agree(args []string, isFirst bool) (err error) {
-	if err := r.recall(args); err != nil || r.DryRun {
+	if err := r.recall(args); err != nil {
 		return err
+	}
+	r.warnOfVanished()
+	if r.DryRun {
+		return nil
 	}
 	if len(r.widened) > 0 {
 		if r.approved, err = r.listWithEarlierOptions(args); err != nil {
