@@ -218,6 +218,13 @@ func TestJavaScriptWaitsOnlyForItsLastNode(t *testing.T) {
 	}
 }
 
+func TestJavaScriptWaitsForABusyNodeInTurn(t *testing.T) {
+	out, err := proctest.NodeJS(t.Context(), t, "testdata/turns.mjs").Output()
+	if want := "aaabbbccc\n"; err != nil || string(out) != want {
+		t.Errorf("the script printed %q (%v), want %q", out, err, want)
+	}
+}
+
 func TestJavaScriptQueuesItsChecks(t *testing.T) {
 	out, err := proctest.NodeJS(t.Context(), t, "testdata/folder.mjs").Output()
 	if want := "at most 8 at once, 150 answered, 150 failed\n"; err != nil || string(out) != want {
