@@ -43,8 +43,8 @@ func (r *run) staysWithoutCodes(f *file) bool {
 	return r.withoutCodes[f.cached.Facts.Hash] && len(signing.PublishedIn(&f.status)) == 0
 }
 
-// wouldClaimUnseen reports whether that choice keeps a run from comparing a picture or a video that
-// it is about to claim.
+// wouldClaimUnseen reports whether that choice keeps a run from comparing a picture, a video or
+// a PDF that it is about to claim.
 func (r *run) wouldClaimUnseen(f *file) bool {
 	isNewClaim := r.Type == protocol.IssuedBy && f.status.Assertion == ""
 	return isNewClaim && r.Consent.Copies && scan.Has(f.cached.Facts.Type) && r.staysWithoutCodes(f)

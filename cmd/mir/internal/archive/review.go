@@ -52,6 +52,7 @@ func (v *review) add(o *outcome) {
 	}
 }
 
+// String returns the review for people, in whole lines.
 func (v *review) String() string {
 	var text strings.Builder
 	list := func(heading string, counts map[string]int, most int, describe func(string) string) {
