@@ -242,10 +242,28 @@ func (s *soak) closeAndJoin() {
 	s.Must(s.Stop(last))
 	s.expire(s.Node(last).Domain)
 	s.epochs = s.epochs[:last]
+	s.markStranded()
 	s.moveAway(old, log, 0)
 
 	s.Must(s.SetFlags(joining, slices.Concat(longKeys, s.storeFlags(joining), []string{nameNodes(last)})...))
 	s.restart(joining)
 	s.Await("the new node holds what was promised", func(ctx context.Context) error { return s.missing(ctx, joining) })
 	s.awaitFacts(s.facts...)
+}
+
+// markStranded marks the claims that no remaining node can pass on, because their log has ended in the
+// future and no copy has a checkpoint for them. docs/spec/federation.md states that limit.
+func (s *soak) markStranded() {
+	s.t.Helper()
+	var copies []map[*promise]bool
+	for i := range s.epochs {
+		copies = append(copies, s.provenBy(i))
+	}
+	for _, p := range s.promises {
+		isProven := slices.ContainsFunc(copies, func(holds map[*promise]bool) bool { return holds[p] })
+		if !isProven && p.gone == "" && slices.Contains(s.futureLogs, p.origin) {
+			p.gone = "its log has ended in the future, and its node has closed"
+			s.happened("  entry %d of %s cannot be passed on", p.index, p.origin)
+		}
+	}
 }

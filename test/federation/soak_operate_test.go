@@ -66,6 +66,9 @@ func (s *soak) operate(i int) {
 		advice := refusal + s.logSince(i, mark)
 		s.happened("  %s is not ready: %s", s.Node(i).Name, refusal)
 		if epoch := nextEpoch.FindStringSubmatch(advice); epoch != nil {
+			if strings.Contains(refusal, "ahead of this node's clock") {
+				s.futureLogs = append(s.futureLogs, s.origin(i).String())
+			}
 			s.Must(s.Stop(i))
 			_, err := fmt.Sscan(epoch[1], &s.epochs[i])
 			s.Must(err)

@@ -132,6 +132,7 @@ type soak struct {
 	done        []string          // what happened
 
 	retiredKeys map[string]ed25519.PublicKey // of the logs whose node has a new key, by origin
+	futureLogs  []string                     // the origins of the logs that have ended in the future
 	facts       []fact                       // that all nodes must know at the end
 }
 
