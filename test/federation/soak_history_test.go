@@ -242,7 +242,7 @@ func (s *soak) closeAndJoin() {
 	s.Must(s.Stop(last))
 	s.expire(s.Node(last).Domain)
 	s.epochs = s.epochs[:last]
-	s.markStranded()
+	s.markStranded(s.Node(last).Domain)
 	s.moveAway(old, log, 0)
 
 	s.Must(s.SetFlags(joining, slices.Concat(longKeys, s.storeFlags(joining), []string{nameNodes(last)})...))
@@ -251,9 +251,9 @@ func (s *soak) closeAndJoin() {
 	s.awaitFacts(s.facts...)
 }
 
-// markStranded marks the claims that no remaining node can pass on, because their log has ended in the
-// future and no copy has a checkpoint for them. docs/spec/federation.md states that limit.
-func (s *soak) markStranded() {
+// markStranded marks the claims of a closed domain's node that no remaining node can pass on, because their log
+// has ended in the future and no copy has a checkpoint for them. docs/spec/federation.md states that limit.
+func (s *soak) markStranded(closed string) {
 	s.t.Helper()
 	var copies []map[*promise]bool
 	for i := range s.epochs {
@@ -261,7 +261,8 @@ func (s *soak) markStranded() {
 	}
 	for _, p := range s.promises {
 		isProven := slices.ContainsFunc(copies, func(holds map[*promise]bool) bool { return holds[p] })
-		if !isProven && p.gone == "" && slices.Contains(s.futureLogs, p.origin) {
+		isStranded := strings.HasPrefix(p.origin, closed+"/") && slices.Contains(s.futureLogs, p.origin)
+		if isStranded && !isProven && p.gone == "" {
 			p.gone = "its log has ended in the future, and its node has closed"
 			s.happened("  entry %d of %s cannot be passed on", p.index, p.origin)
 		}
