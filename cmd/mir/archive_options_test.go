@@ -208,6 +208,11 @@ func testFinishedDrafts(t *testing.T, n *newsroom) {
 	const warning = "the excluded folder photos/drafts is gone"
 	n.run(0, "(cd photos; rm -r drafts; mkdir 2028; echo finished h > 2028/h.txt); "+nightly+" --dry-run", warning)
 	n.run(0, nightly+" --json", warning)
+	if n.claim("finished h\n") == nil {
+		t.Error("the run that warned has not signed the new folder's file")
+	}
+	n.run(0, "mkdir photos/drafts; echo finished i > photos/drafts/i.txt; "+nightly)
+	n.run(0, "rm -r photos/drafts; mkdir photos/2029; "+nightly, warning, "(already signed: 8)")
 }
 
 // testFilesWithoutCodes expects runs to respect that a file was named with --no-content-code.

@@ -149,7 +149,7 @@ func (w *walker) vanished(before, now layout) (names []string) {
 func (r *run) warnOfVanished() {
 	if len(r.vanished) > 0 {
 		cli.Note(r.cmd, "warning: the excluded folder %s is gone. That is fine if you have deleted it. If you have "+
-			"renamed it, its files are no longer excluded.", r.vanished[0])
+			"renamed it, make sure that its new name is excluded.", r.vanished[0])
 	}
 }
 
