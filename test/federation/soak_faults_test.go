@@ -133,6 +133,7 @@ func (s *soak) markGone(i int, left map[*promise]bool, why string) {
 		}
 	}
 	s.happened("  %s: %d claims have no copy any more", why, gone)
+	s.markStranded(i, func(p *promise) bool { return s.retiredKeys[p.origin] != nil && !left[p] })
 }
 
 // provenBy returns the promised claims that the i-th node holds under a checkpoint. It cannot pass on others, such

@@ -242,7 +242,9 @@ func (s *soak) closeAndJoin() {
 	s.Must(s.Stop(last))
 	s.expire(s.Node(last).Domain)
 	s.epochs = s.epochs[:last]
-	s.markStranded(s.Node(last).Domain)
+	s.markStranded(last, func(p *promise) bool {
+		return s.retiredKeys[p.origin] != nil || strings.HasPrefix(p.origin, log.Domain+"/")
+	})
 	s.moveAway(old, log, 0)
 
 	s.Must(s.SetFlags(joining, slices.Concat(longKeys, s.storeFlags(joining), []string{nameNodes(last)})...))
@@ -251,20 +253,27 @@ func (s *soak) closeAndJoin() {
 	s.awaitFacts(s.facts...)
 }
 
-// markStranded marks the claims of a closed domain's node that no remaining node can pass on, because their log
-// has ended in the future and no copy has a checkpoint for them. docs/spec/federation.md states that limit.
-func (s *soak) markStranded(closed string) {
+// markStranded marks the claims that the nodes other than the i-th cannot pass on: their log has ended in the
+// future, and too few copies have a checkpoint for them. docs/spec/federation.md states that limit. It applies
+// only to the claims that need a quorum, because their log's key is gone.
+func (s *soak) markStranded(i int, needsQuorum func(*promise) bool) {
 	s.t.Helper()
-	var copies []map[*promise]bool
-	for i := range s.epochs {
-		copies = append(copies, s.provenBy(i))
+	const quorum = 2
+	copies := make(map[*promise]int)
+	for other := range s.epochs {
+		if other == i {
+			continue
+		}
+		for p, isProven := range s.provenBy(other) {
+			if isProven {
+				copies[p]++
+			}
+		}
 	}
 	for _, p := range s.promises {
-		isProven := slices.ContainsFunc(copies, func(holds map[*promise]bool) bool { return holds[p] })
-		isStranded := strings.HasPrefix(p.origin, closed+"/") && slices.Contains(s.futureLogs, p.origin)
-		if isStranded && !isProven && p.gone == "" {
-			p.gone = "its log has ended in the future, and its node has closed"
-			s.happened("  entry %d of %s cannot be passed on", p.index, p.origin)
+		if p.gone == "" && slices.Contains(s.futureLogs, p.origin) && needsQuorum(p) && copies[p] < quorum {
+			p.gone = "its log has ended in the future, and no quorum has a checkpoint for it"
+			s.t.Logf("entry %d of %s cannot be passed on", p.index, p.origin)
 		}
 	}
 }
