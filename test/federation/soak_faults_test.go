@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -227,9 +228,20 @@ func (s *soak) flip(i int, name string, down bool) *regexp.Regexp {
 		flips--
 	}
 	if !down {
+		s.flipped = append(s.flipped, i)
 		s.submitSome(3)
 	}
 	return nil
+}
+
+// revealDamage restarts the i-th node if its bits were flipped while it ran, and helps it if it then refuses to
+// start. Faults that start the node themselves call it first.
+func (s *soak) revealDamage(i int) {
+	s.t.Helper()
+	if slices.Contains(s.flipped, i) {
+		s.Must(s.Stop(i))
+		s.operate(i)
+	}
 }
 
 func (s *soak) zeroHeader(i int) *regexp.Regexp {
@@ -249,6 +261,7 @@ var clockNamed = regexp.MustCompile(`clock`)
 
 // wrongClock runs the node with a wrong clock for a while. direction is 1 for ahead, -1 for behind.
 func (s *soak) wrongClock(i int, direction time.Duration) *regexp.Regexp {
+	s.revealDamage(i)
 	off, mark := direction*[]time.Duration{time.Hour, 365 * 24 * time.Hour}[s.random.IntN(2)], s.logSize(i)
 	s.Must(s.Stop(i), s.SetFlags(i, append(s.flags(i), "--clock-offset="+off.String())...), s.Start(s.t.Context(), i))
 	if len(s.epochs) > 1 {

@@ -82,6 +82,7 @@ func (s *soak) verifier(origin string) (note.Verifier, error) {
 // It returns the old key.
 func (s *soak) replaceKey(i int, meanwhile func(old signer)) signer {
 	s.t.Helper()
+	s.revealDamage(i)
 	s.awaitMirrors() // peers vouch only for what they hold
 	old := s.nodeSigner(i)
 	for origin := s.origin(i); origin.Epoch > 0; origin.Epoch-- {

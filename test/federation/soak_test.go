@@ -133,6 +133,7 @@ type soak struct {
 
 	retiredKeys map[string]ed25519.PublicKey // of the logs whose node has a new key, by origin
 	futureLogs  []string                     // the origins of the logs that have ended in the future
+	flipped     []int                        // the nodes whose bits were flipped while they ran
 	facts       []fact                       // that all nodes must know at the end
 }
 
