@@ -11,7 +11,11 @@ in_halves      = printf '1\n2\n' | $(IN_MEMORY) xargs -n 1 -P 2 env $(SOAK_TEST)
 WALKS         ?= $(call sized,100,200)
 BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
 	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows soak-issuers soak-publishing \
-	soak-odd-records
+	soak-odd-records soak-repetitions
+# The packages with tests that take only a sample outside the soak. The browsers have a part of their own, and
+# only one test of the deployment takes a sample.
+SAMPLING       = $(filter-out ./test/browser $(DEPLOYMENT),$(sort $(patsubst %/,%,$(dir \
+	$(shell grep -rlE --include='*_test.go' 'testtier\.(Soak|Sized)' .)))))
 DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 
 .PHONY: soak soak-others soak-faults soak-postgres $(BUSY_SOAKS)
@@ -56,7 +60,7 @@ soak-restarts: deps test-program
 
 soak-stories: deps
 	$(call in_halves,-run '^TestStories$$' -rest 2m)
-	$(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
+	TEST_SOAK=1 $(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
 	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EachFault|StaysQuiet' ./test/walk -lasts 35m -alone 26h
 
 soak-issuers:
@@ -82,8 +86,8 @@ soak-walk:
 
 # With --program, which real sockets need, the suite puts all cases into a single cluster.
 soak-sockets: deps test-program
-	TEST_SOCKETS=real $(SOAK_TEST) -p 1 -skip '$(ONLY_IN_SOAK)' ./test/conformance ./test/federation
-	$(MAKE) --no-print-directory repeat PKG=./test/federation RUN='TenOrdinaryYears|TenYearsOfShared' ROUNDS=4 SEED= FROM=$(TEST_SEED)
+	TEST_SOAK=1 TEST_SOCKETS=real $(SOAK_TEST) -p 1 -skip '$(ONLY_IN_SOAK)' ./test/conformance ./test/federation
+	TEST_SOAK=1 $(MAKE) --no-print-directory repeat PKG=./test/federation RUN='TenOrdinaryYears|TenYearsOfShared' ROUNDS=4 SEED= FROM=$(TEST_SEED)
 
 soak-programs: deps test-program
 	scripts/test-deps soak
@@ -93,6 +97,10 @@ soak-programs: deps test-program
 	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
 	$(BOTH_TIERS) CGO_ENABLED=0 $(NO_SETTINGS) $(GO) test $(SOAK_FLAGS) -v -run ComposeOnPostgres ./test/deploy
+
+soak-repetitions: deps test-program
+	TEST_SOAK=1 $(IN_MEMORY) $(SOAK_TEST) -p 2 -skip '$(ONLY_IN_SOAK)' $(SAMPLING)
+	TEST_SOAK=1 $(IN_MEMORY) $(SOAK_TEST) -run AnArchiveHas $(DEPLOYMENT)
 
 soak-browsers: deps test-program
 	scripts/test-deps soak
