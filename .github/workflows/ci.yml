@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test-manual lint, test-system RACE=1] # test-system runs `make test` first
+        target: [lint, test-system RACE=1] # test-system runs `make test` first
     env:
       # The checkout belongs to another user than the container's root.
       GIT_CONFIG_COUNT: "1"
