@@ -27,6 +27,9 @@ const takesPictures = process.env.TEST_PICTURES !== "off"; // no test reads them
 /** `make soak` sets TEST_SOAK, and then takes none of the shortcuts in docs/design/testing.md. */
 export const thorough = Boolean(process.env.TEST_SOAK);
 
+/** Returns the options of a test that runs outside the soak only if it is in the sample. @param {boolean} isSampled */
+export const sampledIf = (isSampled) => ({ skip: !isSampled && !thorough && "make soak-browsers runs it" });
+
 export const patience = Number(setting("PATIENCE_MS")); // how long to wait for what must come
 
 export const files = setting("FILES"); // the script's own folder

@@ -8,6 +8,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/testkit/pgtest"
+	"mirnode/internal/testkit/testtier"
 )
 
 func TestRecovery(t *testing.T) {
@@ -16,6 +17,7 @@ func TestRecovery(t *testing.T) {
 }
 
 func TestRecoveryOnPostgres(t *testing.T) {
+	testtier.Soak(t)
 	t.Parallel()
 	key := filepath.Join(t.TempDir(), "key")
 	if err := os.WriteFile(key, []byte(strings.Repeat("ab", 32)+"\n"), 0o600); err != nil {

@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fake, ffmpeg, film, mirror } from "../answers/clips.mjs";
-import { files, mir, newIssuer, nextLink, otherNode, site, thorough } from "../harness.mjs";
+import { files, mir, newIssuer, nextLink, otherNode, sampledIf, site } from "../harness.mjs";
 import { passphrase } from "../portal/steps.mjs";
 import { firefox, until, webKit } from "./drivers.mjs";
 
@@ -207,8 +207,8 @@ for (const [name, launch] of Object.entries({ firefox, webkit: webKit })) {
     await read(browser, published);
     assert.match(await headlineOf(browser, claim.genuine), /^shop.test says that an account was created on/);
     assert.match(await headlineOf(browser, claim.forged), /is forged/);
-    await watch(browser, published);
-    await t.test("shifted sound", { skip: !thorough && "make soak runs it" }, () => watchShifted(browser, name));
-    await sign(browser, name);
+    await t.test("recordings", sampledIf(name === "firefox"), () => watch(browser, published));
+    await t.test("shifted sound", sampledIf(false), () => watchShifted(browser, name));
+    await t.test("signing", sampledIf(name === "webkit"), () => sign(browser, name));
   });
 }

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Reader } from "../../../api/pages/js/reader.js";
 import { fake, ffmpeg, film, mirror, speak } from "../answers/clips.mjs";
 import { commandSays, desk, oneLine } from "../answers/readers.mjs";
-import { files, look, newBrowser, pictureFolder, see, site } from "../harness.mjs";
+import { files, look, newBrowser, pictureFolder, sampledIf, see, site } from "../harness.mjs";
 
 const TEXTS = "../../internal/format/language/texts";
 const tags = readdirSync(TEXTS).filter((name) => !name.endsWith(".json"));
@@ -131,12 +131,15 @@ for (const tag of tags) {
     const [deniedSign, claimedSign] = [await signOf(scam), await signOf(photo)];
     assert.deepEqual(deniedSign, await signOf(denial));
     assert(!deniedSign.some((shape) => claimedSign.includes(shape)), `both signs have a shape of ${deniedSign}`);
-    await lookUp(phone, tag, "talk-mirrored.webm", texts["copy.ISSUED_BY"].video);
     await lookUp(phone, tag, "note.opus", texts["none.unheard"]);
 
-    const differs = new RegExp(`^${literal(visible(texts["tracks.differs"].video).slice(0, 30))}`);
-    const video = await lookUp(phone, tag, "talk-fake.webm", differs);
-    await video.getByRole("group", { name: texts["js.timeline.sound"] }).waitFor();
+    // Videos are slow to compare. Arabic runs from right to left, and German has long words.
+    await t.test("videos", sampledIf(["ar", "de"].includes(tag)), async () => {
+      await lookUp(phone, tag, "talk-mirrored.webm", texts["copy.ISSUED_BY"].video);
+      const differs = new RegExp(`^${literal(visible(texts["tracks.differs"].video).slice(0, 30))}`);
+      const video = await lookUp(phone, tag, "talk-fake.webm", differs);
+      await video.getByRole("group", { name: texts["js.timeline.sound"] }).waitFor();
+    });
 
     const miss = await lookUp(phone, tag, "unknown.png", texts["coverage.silent.none"]);
     await miss.getByText(texts["next.private"]).waitFor();

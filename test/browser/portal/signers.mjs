@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { ffmpeg, film, speak, VP8 } from "../answers/clips.mjs";
-import { files, mir, otherNode, patience, see } from "../harness.mjs";
+import { files, mir, otherNode, patience, sampledIf, see } from "../harness.mjs";
 import * as steps from "./steps.mjs";
 
 const PICTURE = "code detail further keypoints";
@@ -180,11 +180,14 @@ const WAYS = {
   },
 };
 
+/** The type that each way signs outside the soak. */
+const SAMPLED = { signed: "NOT_ISSUED_BY", matched: "ISSUED_BY", replaced: "NOT_ISSUED_BY" };
+
 test("every way of signing in the portal publishes the same codes", async (t) => {
   const desk = await Desk.open(t, "crossing");
   for (const type of ["ISSUED_BY", "NOT_ISSUED_BY"]) {
     for (const [way, signAll] of Object.entries(WAYS)) {
-      await t.test(`${type}, ${way}`, async () => {
+      await t.test(`${type}, ${way}`, sampledIf(SAMPLED[way] === type), async () => {
         const name = `${way}-${type}`;
         const kinds = filesNamed(name);
         await signAll(desk, kinds, type);
