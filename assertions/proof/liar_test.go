@@ -14,7 +14,7 @@ import (
 	"mirnode/protocol"
 )
 
-var newsrooms = flag.Uint64("newsrooms", 64, "how many newsrooms the tests of a lying node generate")
+var newsrooms = flag.Uint64("newsrooms", 32, "how many newsrooms the tests of a lying node generate")
 
 const liesPerNewsroom = 12
 

@@ -27,22 +27,26 @@ import (
 )
 
 // signingWay signs the files in the folder "files" with all their codes. TYPE and OTHER stand for the type of
-// the statement and for another one. DRY marks the place of --dry-run, if that is not at the end.
+// the statement and for another one. DRY marks the place of --dry-run, if that is not at the end. Outside the
+// soak, a way signs only the type that is sampled.
 type signingWay struct {
-	name, before, command string
+	name, sampled, before, command string
 }
 
 var signingWays = []signingWay{
-	{"named files", "", "mir assert files/* --type TYPE --detail-code"},
-	{"a folder", "", "mir assert files --type TYPE --detail-code --recordings"},
-	{"a folder, later", "mir assert files --type TYPE", "mir assert files --type TYPE --detail-code --recordings"},
+	{"named files", "ISSUED_BY", "", "mir assert files/* --type TYPE --detail-code"},
+	{"a folder", "NOT_ISSUED_BY", "", "mir assert files --type TYPE --detail-code --recordings"},
 	{
-		"match, beside another statement",
+		"a folder, later", "ISSUED_BY",
+		"mir assert files --type TYPE", "mir assert files --type TYPE --detail-code --recordings",
+	},
+	{
+		"match, beside another statement", "ISSUED_BY",
 		"for type in TYPE ROLE_SCOPE; do mir assert files/* --type $type --scope editor --no-content-code; done",
 		"mir assertion match files/* --detail-code",
 	},
 	{
-		"supersede", "mir assert files/* --type OTHER --detail-code --json > old.json",
+		"supersede", "NOT_ISSUED_BY", "mir assert files/* --type OTHER --detail-code --json > old.json",
 		`for each in files/*; do
 			id=$(grep -F "\"$each\"" old.json | grep -o 'assertion_[0-9a-f]\{64\}' | sed -n 1p)
 			mir assertion supersede $id $each --type TYPE DRY
@@ -97,6 +101,9 @@ func TestEveryWayOfSigningPublishesTheSame(t *testing.T) {
 	for i, way := range signingWays {
 		for j, types := range [][2]string{{"ISSUED_BY", "ROLE_SCOPE --scope editor"}, {"NOT_ISSUED_BY", "ISSUED_BY"}} {
 			kind := types[0]
+			if !testtier.Sized(kind == way.sampled, true) {
+				continue
+			}
 			n := newNewsroom(t, c, fmt.Sprintf("way%d-%d.test", i, j))
 			n.copySalted(files)
 			fill := strings.NewReplacer("TYPE", kind, "OTHER", types[1])

@@ -9,12 +9,13 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// Compiling for five systems takes ten minutes, so this script packs an empty file as the program.
+// Compiling for five systems takes ten minutes, so this script packs an empty file as the program. Its
+// arguments are a folder and the systems, where an empty list means all five.
 const packArchives = `set -e
 ln -s "$PWD/../../deploy" "$1"
 cp -r ../../configs "$1"
 cd "$1"
-deploy/dist 1 sh -c 'install -D /dev/null "$2/mir"' build
+TARGETS=$2 deploy/dist 1 sh -c 'install -D /dev/null "$2/mir"' build
 cd dist
 sha256sum --check SHA256SUMS`
 
@@ -25,7 +26,7 @@ func TestAnArchiveHasWhatTheInstallGuideNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	run(t, "sh", "-c", packArchives, "pack", dir)
+	run(t, "sh", "-c", packArchives, "pack", dir, testtier.Sized("linux_amd64 windows_amd64", ""))
 
 	const name = "mirnode_1_linux_amd64"
 	files := strings.Fields(run(t, "tar", "-tzf", filepath.Join(dir, "dist", name+".tar.gz")))

@@ -34,8 +34,9 @@ func honestActs() []act { return slices.Concat(domainActs, nodeActs, keyActs) }
 // The seed chooses the order of the acts.
 func TestTenOrdinaryYears(t *testing.T) { playDecades(t, honestActs()) }
 
+// Only the soak mixes the villains' acts with the honest ones, which TestTenOrdinaryYears plays.
 func TestTenOrdinaryYearsWithVillains(t *testing.T) {
-	playDecades(t, slices.Concat(honestActs(), villainActs, keyVillainActs))
+	playDecades(t, slices.Concat(testtier.Sized(nil, honestActs()), villainActs, keyVillainActs))
 }
 
 // The peers last saw the key before the change, and a domain that does not answer withdraws nothing.

@@ -15,16 +15,40 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"mirnode/conformance/cases"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/proxied"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/node"
 )
+
+// oddRecord matches the cases that each give a peer's log one odd record. They make up most of the profile, and
+// all ask the node in the same way.
+var oddRecord = regexp.MustCompile(
+	`^federation/(?:assertion|attachment|claim|[a-z]+-codes?|direct|domain|edit|endorsement|erasure|issuer|key|revocation)-`)
+
+// variantCases returns the profile's cases as a value of --only. Outside the soak, it has every sixth odd record.
+func variantCases(t *testing.T) string {
+	t.Helper()
+	all, err := cases.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var chosen []string
+	for i, c := range all {
+		isSampled := !oddRecord.MatchString(c.ID) || i%testtier.Sized(6, 1) == 0
+		if isSampled && slices.Contains(c.Profiles, cases.ProfilePeer) {
+			chosen = append(chosen, c.ID)
+		}
+	}
+	return strings.Join(chosen, ",")
+}
 
 // TestThePeerProfilePassesAVariant runs the profile against a node that differs from this one wherever
 // docs/spec/peers.md allows it to, and that knows nothing but the documented contract of --program.
@@ -40,7 +64,7 @@ func TestThePeerProfilePassesAVariant(t *testing.T) {
 		t.Fatal(err)
 	}
 	suite := exec.CommandContext(t.Context(), program,
-		"conformance", "--profile", "peer", "--program", self, "--split", "--json")
+		"conformance", "--profile", "peer", "--program", self, "--split", "--json", "--only", variantCases(t))
 	suite.Env = append(os.Environ(), patience.Setting(), variantVariable+"=on")
 	var progress strings.Builder
 	suite.Stderr = &progress

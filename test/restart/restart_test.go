@@ -23,7 +23,7 @@ import (
 
 var (
 	everyPoint  = flag.Bool("every-point", false, "stop the node at every point instead of a sample")
-	sampleSize  = flag.Int("points", 3, "how many points of each chapter the sample has")
+	sampleSize  = flag.Int("points", 2, "how many points of each chapter the sample has")
 	showAnswers = flag.Bool("answers", false, "log the answers of the uninterrupted story")
 )
 

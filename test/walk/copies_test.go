@@ -17,7 +17,7 @@ import (
 )
 
 // The default is longer than the ten minutes for which an original remembers a copy.
-var eachShare = flag.Duration("share", 12*time.Minute, "how long a copy gets each of its five shares of the traffic")
+var eachShare = flag.Duration("share", 12*time.Minute, "how long a copy gets each of its shares of the traffic")
 
 const (
 	trafficProbe = "/readyz?for=traffic"
@@ -107,7 +107,7 @@ func TestOnlyTheOriginalSignsWhateverTrafficItsCopyGets(t *testing.T) {
 	story := func(w twins) {
 		w.second.start()
 		time.Sleep(onePoll)
-		for _, percent := range []int{0, 10, 50, 90, 100} {
+		for _, percent := range testtier.Sized([]int{90, 100}, []int{0, 10, 50, 90, 100}) {
 			when := fmt.Sprintf("while the copy gets %d %%", percent)
 			w.giveSecond(percent)
 			for range *eachShare / (2 * time.Minute) {

@@ -78,9 +78,9 @@ var changingActs = []act{
 // name of a subtest is its seed.
 func TestTheListAgreesWithLookUps(t *testing.T) {
 	testtier.Long(t)
-	const seeds, actsOfOne = 30, 10
+	const actsOfOne = 10
 	all := slices.Concat(acts, changingActs, changingActs, changingActs)
-	for seed := range uint64(seeds) {
+	for seed := range testtier.Sized[uint64](15, 30) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p := newPlay(t, rand.New(rand.NewPCG(seed, 1)))
 			var follower platform

@@ -24,8 +24,8 @@ import (
 // the end a mirror that joins late agrees with it or warns. The name of a subtest is its seed.
 func TestNobodyChangesANewsroomsSentence(t *testing.T) {
 	testtier.Long(t)
-	const seeds, actsOfOne = 40, 8
-	for seed := range uint64(seeds) {
+	const actsOfOne = 8
+	for seed := range testtier.Sized[uint64](15, 40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p := newPlay(t, rand.New(rand.NewPCG(seed, 0)))
 			for range actsOfOne {
