@@ -77,7 +77,7 @@ func onBothEngines(t *testing.T, test func(*testing.T, *openHouse)) {
 // TestEveryRouteHasAPayer sends each request of openapi.yaml as a stranger: with room on the disk, with the
 // disk at its reserve, and with the stranger blocked.
 func TestEveryRouteHasAPayer(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	onBothEngines(t, func(t *testing.T, h *openHouse) {
 		for _, r := range h.everyRoute(t) {
 			for _, a := range h.acceptedSenders(t, r) {

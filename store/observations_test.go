@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -41,6 +42,7 @@ func history(t testing.TB, s *store.Store, domain string, page int) (all []store
 // TestOneObserverDoesNotCrowdOutOthers: whatever one observer logs, what the others saw is found,
 // and found soon.
 func TestOneObserverDoesNotCrowdOutOthers(t *testing.T) {
+	testtier.Long(t)
 	dir := t.TempDir()
 	options := withLog(store.Options{FlushClaims: 256})
 	s := open(t, dir, options)

@@ -352,6 +352,7 @@ func testARecordReplacedDuringAPullIsFetchedAgain(t *testing.T) {
 
 // TestALateAssertionReplacesTheLastOfAThousand, although the log names the last one again.
 func TestALateAssertionReplacesTheLastOfAThousand(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, testALateAssertionReplacesTheLastOfAThousand)
 }
 

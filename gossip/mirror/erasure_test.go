@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -132,6 +133,7 @@ func testAPendingNoticeSurvivesARestart(t *testing.T) {
 // TestNoticesOfOneDomainLeaveRoomForOthers: notices about unknown records are limited for each
 // domain, the operator is told when the limit is reached, and notices expire.
 func TestNoticesOfOneDomainLeaveRoomForOthers(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, testNoticesOfOneDomainLeaveRoomForOthers)
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -16,6 +17,7 @@ func (n *node) fillsNoticeShare(t *testing.T) {
 }
 
 func TestANoticeWithoutRoomIsPostponed(t *testing.T) {
+	testtier.Long(t)
 	for _, then := range []string{"the node keeps running", "the node restarts"} {
 		runInBubble(t, then, func(t *testing.T) {
 			w := newWorld(t)
@@ -59,6 +61,7 @@ func TestANoticeWithoutRoomIsPostponed(t *testing.T) {
 }
 
 func TestAPostponedNoticeWaitsForTheDelayFromItsArrival(t *testing.T) {
+	testtier.Long(t)
 	runInBubble(t, "with more than a page of records between two notices", func(t *testing.T) {
 		w := newWorld(t)
 		shop := w.node("node1.test")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -289,6 +290,7 @@ func testTimestampsAreComparedWithTheHomesLog(t *testing.T) {
 // TestAssertionsOfOneHomeAboutAnArtifactAreLimited to the first in its log. Other homes' assertions
 // are not affected.
 func TestAssertionsOfOneHomeAboutAnArtifactAreLimited(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, testAssertionsOfOneHomeAboutAnArtifactAreLimited)
 }
 

@@ -18,6 +18,7 @@ import (
 )
 
 func TestUnverifiableClaimsWaitForEvidence(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, testUnverifiableClaimsWaitForEvidence)
 }
 
@@ -126,7 +127,7 @@ func (r *withoutRoom) Check(ctx context.Context, c declaration.Candidate) error 
 }
 
 func TestOldErasureRequestsHoldUpNoLog(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		rule := new(withoutRoom)

@@ -24,6 +24,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
@@ -31,6 +32,7 @@ import (
 // TestFaultsOfAProxy puts our own clients behind a proxy that answers in the node's place, or that
 // changes the node's answer. None of them may report a success that the node has not given.
 func TestFaultsOfAProxy(t *testing.T) {
+	testtier.Scenario(t)
 	nodes := clustertest.Start(t, cluster.Options{Accounts: true})
 	for name, test := range map[string]func(*testing.T, *shop){
 		"go":         testGoMethods,

@@ -48,7 +48,10 @@ type linkedStatement struct {
 
 // Signers with and without a domain make and withdraw statements at random. One of them then verifies a
 // domain, and signs again. At both nodes, each link and its preview lead with their own speaker.
-func TestALinkLeadsWithItsSpeaker(t *testing.T) { bubble.Test(t, testALinkLeadsWithItsSpeaker) }
+func TestALinkLeadsWithItsSpeaker(t *testing.T) {
+	testtier.Scenario(t)
+	bubble.Test(t, testALinkLeadsWithItsSpeaker)
+}
 
 func testALinkLeadsWithItsSpeaker(t *testing.T) {
 	w := startQuickWorld(t, cluster.Options{Nodes: 2})

@@ -87,7 +87,7 @@ func TestEveryBenchmark(t *testing.T) {
 
 // The benchmark checks that each send has stored the number of events that it should.
 func TestEventsHasEveryShape(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	program, err := clustertest.Program()
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/testkit/bubble"
+	"mirnode/internal/testkit/testtier"
 )
 
 // step is a command line of the tour, which runs every command that has --node against a real node.
@@ -173,6 +174,7 @@ func TestEveryCommandWaitsForABusyNode(t *testing.T) {
 }
 
 func TestEveryCommandRepeatsOnlyWhatIsSafe(t *testing.T) {
+	testtier.Scenario(t)
 	for name, trouble := range map[string]trouble{
 		"502":                  {status: http.StatusBadGateway},
 		"a dropped connection": {drop: true},

@@ -95,6 +95,7 @@ func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
 }
 
 func TestASilentLogCostsFewRequests(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		n := &network{t: t}
 		nodes := idleFederation(n, 4, func(int, int) bool { return true }, nil)
@@ -123,6 +124,7 @@ func (n *node) holdClosedLogs(count int) {
 }
 
 func TestRequestsForMissingHeadsDelayNoOtherLog(t *testing.T) {
+	testtier.Long(t)
 	for name, c := range map[string]struct {
 		peers, located []string
 		settle         time.Duration
@@ -177,6 +179,7 @@ func TestALogWithoutAHeadCostsFewRequests(t *testing.T) {
 }
 
 func TestAFirstHeadIsFoundAfterManyRequestsInVain(t *testing.T) {
+	testtier.Long(t)
 	for name, c := range map[string]struct {
 		grows  bool
 		within time.Duration

@@ -16,6 +16,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/store"
 	"mirnode/store/kv"
 	"mirnode/translog"
@@ -225,6 +226,7 @@ func TestADoubtedClockDeletesAndLogsNothing(t *testing.T) {
 }
 
 func TestPagesAcrossSegments(t *testing.T) {
+	testtier.Long(t)
 	inWorld(t, func(t *testing.T, w *world) {
 		var want []uint64
 		for i := range uint64(21_000) {

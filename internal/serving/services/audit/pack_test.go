@@ -29,6 +29,7 @@ func lookUp(random *rand.Rand) audit.Row {
 }
 
 func TestALookUpTakesLittleSpace(t *testing.T) {
+	testtier.Long(t)
 	inWorld(t, func(t *testing.T, w *world) {
 		random := rand.New(rand.NewPCG(1, 1))
 		fill := func(segments int) int64 {
@@ -91,6 +92,7 @@ func (w *world) checkDeletions(count int) {
 }
 
 func TestPackedRowsKeepTheirProofsAndCanBeDeleted(t *testing.T) {
+	testtier.Long(t)
 	inWorld(t, func(_ *testing.T, w *world) {
 		w.mixedRows(segment + 100)
 		w.checkDeletions(segment + 100)
@@ -137,6 +139,7 @@ func keysOf(bucket kv.Bucket) (keys [][]byte) {
 }
 
 func TestADamagedPackCostsOnlyItsOwnRows(t *testing.T) {
+	testtier.Long(t)
 	inWorld(t, func(t *testing.T, w *world) {
 		w.mixedRows(segment)
 		w.pass(25 * time.Hour)

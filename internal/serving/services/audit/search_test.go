@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/testkit/testtier"
 )
 
 // firstPage returns the sequences on a query's first page, which must also be its last.
@@ -21,6 +22,7 @@ func (w *world) firstPage(q audit.Query) []uint64 {
 }
 
 func TestASearchFindsItsRowsOnTheFirstPage(t *testing.T) {
+	testtier.Scenario(t)
 	inWorld(t, func(t *testing.T, w *world) {
 		busy, rare := audit.Row{Issuer: "shop", Subject: "many"}, audit.Row{Issuer: "shop", Subject: "rare"}
 		wanted := w.now().Add(time.Hour)

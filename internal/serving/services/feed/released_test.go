@@ -14,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/serving/services/feed"
 	"mirnode/internal/testkit/fixture"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/store"
 )
 
@@ -23,6 +24,7 @@ import (
 // Since 1fe2efed, each opened the folder of the one before, delivered that event, and added another in the same way.
 // answers.json has what the release itself answered just before.
 func TestFeedsOfReleasesOpenWhole(t *testing.T) {
+	testtier.Long(t)
 	for _, release := range []string{"c356cf87", "2c788bb0", "1fe2efed", "2079d7fc"} {
 		t.Run(release, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { testReleasedFeed(t, release) })

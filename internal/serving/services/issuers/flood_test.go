@@ -88,6 +88,7 @@ func TestManyTargets(t *testing.T) {
 // TestBounds loads more checks than the bounds allow, and expects that the surplus is deleted from
 // disk too.
 func TestBounds(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakes()
 		asked := time.Now().Format(time.RFC3339)
@@ -176,6 +177,7 @@ func TestFloodedDomain(t *testing.T) {
 // TestFloodOfUnreachableDomains lets hostile homes name thousands of domains that never answer,
 // beside an honest home.
 func TestFloodOfUnreachableDomains(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakes()
 		d := f.directory(t)

@@ -16,6 +16,7 @@ import (
 	"mirnode/internal/serving/services/observer"
 	"mirnode/internal/serving/trust/confirmation"
 	"mirnode/internal/serving/view"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -422,6 +423,7 @@ func TestManyIdleLogsAreCountedOnlyOnceAMinute(t *testing.T) {
 }
 
 func TestSubdomainsCannotFillTheRoster(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		n := startIdleNode(t)
 		domains := []string{"www.zoo.test"}
