@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// SoakVariable is the environment variable that turns the soak's repetitions on when it is not empty.
+// SoakVariable names an environment variable. If it is not empty, tests run all their seeds and rows
+// instead of the sample that CI takes.
 const SoakVariable = "TEST_SOAK"
 
 // Soak skips the test outside the soak. Call it only in a test that repeats another one, as on a further
