@@ -244,11 +244,11 @@ func (s *suites) Run(ctx context.Context, mutant string, nodes int, only []strin
 // build builds the mutated program beside the plain one.
 func build(t *testing.T, patches []mutants.Patch) *suites {
 	t.Helper()
-	mutated, err := mutants.BuildTests(t.Context(), root(t), t.TempDir(), patches)
+	program, err := clustertest.Program()
 	if err != nil {
 		t.Fatal(err)
 	}
-	program, err := clustertest.Program() // after the build, which gains from the collector's settings
+	mutated, err := mutants.BuildTests(t.Context(), root(t), t.TempDir(), patches)
 	if err != nil {
 		t.Fatal(err)
 	}
