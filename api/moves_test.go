@@ -16,11 +16,17 @@ import (
 // adopt brings an issuer into the organisation, and takes the mail that its only owner gets.
 func (w *team) adopt(p *publisher) {
 	w.t.Helper()
+	w.bringIn(p)
+	<-w.mail
+}
+
+// bringIn is adopt without the wait for the mail. The node pauses for seconds between a person's alerts.
+func (w *team) bringIn(p *publisher) {
+	w.t.Helper()
 	answer := w.members[accounts.RoleOwner].send("POST", "/orgs/"+w.id+"/issuers", "", "x-api-key", p.apiKey)
 	if answer.Code != http.StatusOK {
 		w.t.Fatal(answer.Code, answer.Body)
 	}
-	<-w.mail
 }
 
 // newIssuer has a member create an issuer, and returns it with its first API key.

@@ -206,7 +206,7 @@ func TestStreamsFollowATeamsIssuers(t *testing.T) {
 	t.Parallel()
 	w := newReaders(t)
 	leaving, joining := w.publisher(t, "Leaving"), w.publisher(t, "Joining")
-	w.adopt(leaving)
+	w.bringIn(leaving)
 	follow := w.hold(t, w.streamRequest("follow", true))
 	w.addRows(t)
 	export := w.hold(t, w.streamRequest("export", true))
@@ -214,7 +214,7 @@ func TestStreamsFollowATeamsIssuers(t *testing.T) {
 	expect(t, w.members[accounts.RoleOwner].send("DELETE", "/orgs/"+w.id+"/issuers/"+leaving.id, ""), http.StatusOK, leaving.id)
 	leaving.send(t, "GET", "/feed/keys", "")
 	joining.send(t, "GET", "/webhooks", "")
-	w.adopt(joining)
+	w.bringIn(joining)
 	w.sendTestEvent(t)
 	got, ended := follow.until("/feed/test")
 	if ended || strings.Contains(got, "/feed/keys") || !strings.Contains(got, "/webhooks") {
