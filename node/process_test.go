@@ -465,7 +465,7 @@ func TestConformanceOnPostgres(t *testing.T) {
 export MIR_STORE_URL='%s'$(echo "$3" | cksum | tr -d ' ') MIR_ACCOUNTS_KEY_FILE=%s
 exec '%s' "$@"`, s.pg.URL("node"), s.config.Accounts.KeyFile, s.command().Path))
 	_ = os.Chmod(program, 0o700)
-	only, chaos := []string{"--only", "log", "--only", "accounts", "--only", "assertions/[a-e]*"}, "5s"
+	only, chaos := []string{"--only", "log", "--only", "accounts", "--only", "assertions"}, "5s"
 	if *fullSuite {
 		only, chaos = nil, "1m"
 	}

@@ -28,7 +28,7 @@ import (
 
 // signingWay signs the files in the folder "files" with all their codes. TYPE and OTHER stand for the type of
 // the statement and for another one. DRY marks the place of --dry-run, if that is not at the end. Outside the
-// soak, a way signs only the type that is sampled.
+// soak, each way signs only the type in the field sampled.
 type signingWay struct {
 	name, sampled, before, command string
 }
@@ -102,6 +102,7 @@ func TestEveryWayOfSigningPublishesTheSame(t *testing.T) {
 		for j, types := range [][2]string{{"ISSUED_BY", "ROLE_SCOPE --scope editor"}, {"NOT_ISSUED_BY", "ISSUED_BY"}} {
 			kind := types[0]
 			if !testtier.Sized(kind == way.sampled, true) {
+				t.Logf("%s: only `make soak-repetitions` signs %s in this way.", way.name, kind)
 				continue
 			}
 			n := newNewsroom(t, c, fmt.Sprintf("way%d-%d.test", i, j))

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"log/slog"
 	"net"
@@ -33,7 +34,8 @@ import (
 var oddRecord = regexp.MustCompile(
 	`^federation/(?:assertion|attachment|claim|[a-z]+-codes?|direct|domain|edit|endorsement|erasure|issuer|key|revocation)-`)
 
-// variantCases returns the profile's cases as a value of --only. Outside the soak, it has every sixth odd record.
+// variantCases returns the profile's cases as a value of --only. Outside the soak, it has about a sixth of the odd
+// records. They are chosen by their IDs, so that a new case moves no other out of the sample.
 func variantCases(t *testing.T) string {
 	t.Helper()
 	all, err := cases.Embedded()
@@ -41,8 +43,8 @@ func variantCases(t *testing.T) string {
 		t.Fatal(err)
 	}
 	var chosen []string
-	for i, c := range all {
-		isSampled := !oddRecord.MatchString(c.ID) || i%testtier.Sized(6, 1) == 0
+	for _, c := range all {
+		isSampled := !oddRecord.MatchString(c.ID) || crc32.ChecksumIEEE([]byte(c.ID))%testtier.Sized[uint32](6, 1) == 0
 		if isSampled && slices.Contains(c.Profiles, cases.ProfilePeer) {
 			chosen = append(chosen, c.ID)
 		}

@@ -1,6 +1,7 @@
 // One reader's and one signer's journey in each of the other browser engines. The command line plays the
 // other part, so a browser cannot pass by making the same mistake twice. What it signs and
-// answers does not depend on the engine, so the readers share that.
+// answers does not depend on the engine, so the readers share that. Outside the soak, only Firefox compares
+// recordings, and only WebKit signs.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";

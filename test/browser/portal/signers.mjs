@@ -180,14 +180,14 @@ const WAYS = {
   },
 };
 
-/** The type that each way signs outside the soak. */
-const SAMPLED = { signed: "NOT_ISSUED_BY", matched: "ISSUED_BY", replaced: "NOT_ISSUED_BY" };
+/** The types that each way signs outside the soak. What a replacement inherits depends on its type. */
+const SAMPLED = { signed: ["NOT_ISSUED_BY"], matched: ["ISSUED_BY"], replaced: ["ISSUED_BY", "NOT_ISSUED_BY"] };
 
 test("every way of signing in the portal publishes the same codes", async (t) => {
   const desk = await Desk.open(t, "crossing");
   for (const type of ["ISSUED_BY", "NOT_ISSUED_BY"]) {
     for (const [way, signAll] of Object.entries(WAYS)) {
-      await t.test(`${type}, ${way}`, sampledIf(SAMPLED[way] === type), async () => {
+      await t.test(`${type}, ${way}`, sampledIf(SAMPLED[way].includes(type)), async () => {
         const name = `${way}-${type}`;
         const kinds = filesNamed(name);
         await signAll(desk, kinds, type);

@@ -124,7 +124,6 @@ func (n *node) holdClosedLogs(count int) {
 }
 
 func TestRequestsForMissingHeadsDelayNoOtherLog(t *testing.T) {
-	testtier.Long(t)
 	for name, c := range map[string]struct {
 		peers, located []string
 		settle         time.Duration

@@ -177,7 +177,6 @@ func TestFloodedDomain(t *testing.T) {
 // TestFloodOfUnreachableDomains lets hostile homes name thousands of domains that never answer,
 // beside an honest home.
 func TestFloodOfUnreachableDomains(t *testing.T) {
-	testtier.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakes()
 		d := f.directory(t)

@@ -58,7 +58,6 @@ func countVerified(t *testing.T, d *issuers.Directory, ids []string) (verified i
 }
 
 func TestChecksWithoutRoomArePostponed(t *testing.T) {
-	testtier.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakes()
 		d := runDirectory(t, f.mirrorOptions())
