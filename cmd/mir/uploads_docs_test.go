@@ -16,11 +16,12 @@ import (
 
 // hostSources commits the sources to a repository, which git finds under the guide's URL without a
 // network. Other modules come from this module's cache. The fixed date lets Go reuse what it has compiled.
-// Git spends most of its time compressing, so the test's own home folder turns that off.
+// Git spends most of its time compressing, so the test's own settings turn that off.
 const hostSources = `
 git init --quiet --bare --initial-branch main host/mirnode.git
 export GIT_AUTHOR_DATE=2026-01-01T00:00:00Z GIT_COMMITTER_DATE=2026-01-01T00:00:00Z
 repository=$PWD/host/mirnode.git
+export GIT_CONFIG_GLOBAL=$PWD/.gitconfig
 git config --global core.compression 0
 snapshot() { git --git-dir "$repository" --work-tree "$SOURCE" -c user.name=Test -c user.email=test@example.com "$@"; }
 (cd "$SOURCE" && snapshot add --all && snapshot commit --quiet --message Sources)
