@@ -116,5 +116,5 @@ soak-mutants: deps test-program
 	TEST_SOCKETS=real $(SOAK_TEST) -v -run EachMutantIsCaught ./conformance/mutants $(call sized,,-all)
 
 soak-race: deps test-program
-	$(BOTH_TIERS) TEST_SAMPLE=$(call sized,20,1) $(WITH_RACE) $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 \
+	$(BOTH_TIERS) TEST_SAMPLE=$(call sized,20,1) TEST_SOAK=$(FULL) $(WITH_RACE) $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 \
 		$(filter-out ./conformance/mutants $(DEPLOYMENT),$(PACKAGES))
