@@ -20,7 +20,8 @@ func (w *team) adopt(p *publisher) {
 	<-w.mail
 }
 
-// bringIn is adopt without the wait for the mail. The node pauses for seconds between a person's alerts.
+// bringIn moves an issuer into the organisation, and does not wait for the owner's email. That can take seconds,
+// because the node pauses between a person's alerts.
 func (w *team) bringIn(p *publisher) {
 	w.t.Helper()
 	answer := w.members[accounts.RoleOwner].send("POST", "/orgs/"+w.id+"/issuers", "", "x-api-key", p.apiKey)

@@ -66,7 +66,8 @@ func TestPublishingUnderAPublicPath(t *testing.T) {
 		git diff --exit-code -- deploy configs api/pages/js docs/reference/javascript.md ":!*.go"
 		git -c user.name=Owner -c user.email=owner@example.com commit --quiet --all --message 'Set the path'
 		scripts/set-module-path `+release.Path+`
-		make test`)
+		make test
+		go test ./test/released`)
 
 	writeProxy(t, filepath.Join(dir, "proxy"), release, filepath.Join(dir, "clone"))
 	got := shell(t, dir, `export GOPROXY="file://$PWD/proxy,file://$(go env GOMODCACHE)/cache/download" GOSUMDB=off

@@ -2,7 +2,7 @@
 //
 // The first tier needs only Go, and `make test` or a plain `go test` runs it. The second tier has the
 // system tests, which run other programs or take long. `make test-system` installs those programs,
-// and turns the tier on with TEST_SYSTEM=1.
+// and turns the tier on with TEST_SYSTEM=1. The Makefile also leaves a few whole packages to the second tier.
 package testtier
 
 import (
