@@ -107,7 +107,7 @@ func TestOnlyTheOriginalSignsWhateverTrafficItsCopyGets(t *testing.T) {
 	story := func(w twins) {
 		w.second.start()
 		time.Sleep(onePoll)
-		for _, percent := range testtier.Sized([]int{90, 100}, []int{0, 10, 50, 90, 100}) {
+		for _, percent := range testtier.Sized([]int{50, 90, 100}, []int{0, 10, 50, 90, 100}) {
 			when := fmt.Sprintf("while the copy gets %d %%", percent)
 			w.giveSecond(percent)
 			for range *eachShare / (2 * time.Minute) {

@@ -14,7 +14,7 @@ const SoakVariable = "TEST_SOAK"
 func Soak(t testing.TB) {
 	t.Helper()
 	if os.Getenv(SoakVariable) == "" {
-		t.Skipf("This test repeats another one, so `make soak` or %s=1 runs it.", SoakVariable)
+		t.Skipf("This test repeats another one, so `make soak` or TEST_SYSTEM=1 %s=1 runs it.", SoakVariable)
 	}
 }
 

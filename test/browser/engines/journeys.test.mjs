@@ -1,7 +1,6 @@
 // One reader's and one signer's journey in each of the other browser engines. The command line plays the
 // other part, so a browser cannot pass by making the same mistake twice. What it signs and
-// answers does not depend on the engine, so the readers share that. Outside the soak, only Firefox compares
-// recordings, and only WebKit signs.
+// answers does not depend on the engine, so the readers share that. Outside the soak, only WebKit signs.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -208,7 +207,7 @@ for (const [name, launch] of Object.entries({ firefox, webkit: webKit })) {
     await read(browser, published);
     assert.match(await headlineOf(browser, claim.genuine), /^shop.test says that an account was created on/);
     assert.match(await headlineOf(browser, claim.forged), /is forged/);
-    await t.test("recordings", sampledIf(name === "firefox"), () => watch(browser, published));
+    await watch(browser, published);
     await t.test("shifted sound", sampledIf(false), () => watchShifted(browser, name));
     await t.test("signing", sampledIf(name === "webkit"), () => sign(browser, name));
   });

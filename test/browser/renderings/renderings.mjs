@@ -98,12 +98,11 @@ const sentence = (parts = []) => parts.map((part) => part.text).join("");
  * of the link that the reader has opened, of the link that they share, and of the bare hash. `hides` matches
  * the caution with which a rendering may show less than the page. `refuses` matches a library's error for a file that
  * cannot be searched for. `onlyFiles` marks those that take no claim, and `onlyHashes` those that take no link to a
- * statement. `usesBrowser` marks the slow ones.
+ * statement.
  */
 export const renderings = [
   {
     name: "the meta tags",
-    usesBrowser: true,
     asks: "opened",
     hides: /^Check whether your copy matches/,
     async text({ node, link }) {
@@ -114,7 +113,6 @@ export const renderings = [
   {
     // Nothing here reads a picture, so the cell checks that it is made from the same question as the meta tags.
     name: "the preview",
-    usesBrowser: true,
     asks: "opened",
     async text({ node, link }) {
       const { text } = await opened(node, link);
@@ -124,15 +122,9 @@ export const renderings = [
       return text;
     },
   },
-  {
-    name: "the shared link",
-    usesBrowser: true,
-    asks: "own",
-    text: async ({ node, shared }) => (await opened(node, shared)).text,
-  },
+  { name: "the shared link", asks: "own", text: async ({ node, shared }) => (await opened(node, shared)).text },
   {
     name: "the pasted link",
-    usesBrowser: true,
     asks: "opened",
     async text({ node, link }) {
       await page.goto(node);
@@ -143,7 +135,6 @@ export const renderings = [
   },
   {
     name: "the QR code",
-    usesBrowser: true,
     asks: "shared",
     async text({ node, shared }) {
       await opened(node, shared);
@@ -152,15 +143,9 @@ export const renderings = [
       return (await opened(node, readQR(pixels, 600, 600).data)).text;
     },
   },
-  {
-    name: "the opened proof",
-    usesBrowser: true,
-    asks: "shared",
-    text: async ({ node, proof }) => openedProof(await saved(node, proof)),
-  },
+  { name: "the opened proof", asks: "shared", text: async ({ node, proof }) => openedProof(await saved(node, proof)) },
   {
     name: "the proof on a page",
-    usesBrowser: true,
     asks: "shared",
     text: async ({ node, proof }) => (await chosen(node, await saved(node, proof))).text,
   },
@@ -178,17 +163,11 @@ export const renderings = [
   },
   {
     name: "mir proof with the file",
-    usesBrowser: true,
     asks: "sharedFile",
     onlyFiles: true,
     text: ({ node, file }) => proofByCommand(node, file),
   },
-  {
-    name: "mir proof with the link",
-    usesBrowser: true,
-    asks: "opened",
-    text: ({ node, link }) => proofByCommand(node, node + link),
-  },
+  { name: "mir proof with the link", asks: "opened", text: ({ node, link }) => proofByCommand(node, node + link) },
   { name: "mir lookup with the file", asks: "file", text: ({ node, file }) => command(node, "lookup", file) },
   { name: "mir lookup with the link", asks: "opened", text: ({ node, link }) => command(node, "lookup", node + link) },
   {
@@ -216,7 +195,6 @@ export const renderings = [
   },
   {
     name: "the JavaScript library",
-    usesBrowser: true,
     asks: "file",
     onlyFiles: true,
     refuses: /^TypeError/,

@@ -1,12 +1,12 @@
 // One question has one answer, however it is shown. Each cell compares a rendering with the page for the question that
 // this rendering can ask. It must have that page's cautions, and either the rest of its answer or a caution about what
-// it hides. Outside the soak, a rendering that uses the browser is tried in about a third of the states.
+// it hides.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { files, look, sampledIf, see, site } from "../harness.mjs";
+import { files, look, see, site } from "../harness.mjs";
 import { askedOnThePage, chosen, command, opened, openedProof, page, renderings, saved } from "./renderings.mjs";
 import { genuine, hashOf, news, states, talk } from "./states.mjs";
 
@@ -21,19 +21,15 @@ const gist = (sentence) => (sentence.startsWith("This server lacks") ? "so it ma
 /** Splits texts into sentences, which a rendering may arrange differently. */
 const sentencesOf = (texts) => texts.flatMap((text) => text.split(/(?<=\.) (?=\p{Lu})/u)).map(gist);
 
-/** Chooses by a cell's name, so that a new state or rendering moves no other cell out of the sample. */
-const isInSample = (cell) => createHash("sha256").update(cell).digest()[0] % 3 === 0;
-
 for (const state of states) {
   let asked; // the page's test comes first, and the others compare with its answers
   test(`${state.name}: the page`, async () => {
     asked = await askedOnThePage(state);
     has(asked.answers.own.text, state.shows);
   });
-  for (const { name, asks, hides, refuses, onlyFiles, onlyHashes, usesBrowser, text: render } of renderings) {
+  for (const { name, asks, hides, refuses, onlyFiles, onlyHashes, text: render } of renderings) {
     if ((onlyFiles && state.claim) || (onlyHashes && state.link?.includes("assertion_"))) continue;
-    const cell = `${state.name}: ${name}`;
-    test(cell, sampledIf(!usesBrowser || isInSample(cell)), async () => {
+    test(`${state.name}: ${name}`, async () => {
       const { lead, cautions, details } = asked.answers[asks];
       const text = await render(asked);
       if (refuses && state.isUnreadable) return assert.match(text, refuses);
