@@ -94,6 +94,8 @@ type Client struct {
 	http    *http.Client
 	options Options
 	policy  *retry.Policy // a pointer keeps clients comparable
+
+	run, runSource string // see InRun; "" for none
 }
 
 // New returns a client of the node at this URL, which may have a path. It sends nothing.
@@ -166,8 +168,6 @@ type Request struct {
 	ContentType string // of Body; "": application/json
 	Body        []byte
 	MaxBytes    int64 // of the answer; 0: MaxAnswerBytes
-
-	run string // the value of RunHeader; "" for none
 }
 
 // sent returns the request in the form with which its answer is compared.
@@ -227,8 +227,11 @@ func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*ht
 	if r.ContentType != "" || r.Body != nil {
 		request.Header.Set("Content-Type", cmp.Or(r.ContentType, jsonType))
 	}
-	if r.run != "" {
-		request.Header.Set(RunHeader, r.run)
+	if c.run != "" && r.Method == http.MethodPost {
+		request.Header.Set(RunHeader, c.run)
+		if c.runSource != "" {
+			request.Header.Set(RunSourceHeader, url.PathEscape(c.runSource))
+		}
 	}
 	if c.options.APIKey != "" {
 		request.Header.Set(apiKeyHeader, c.options.APIKey)

@@ -5,9 +5,6 @@ import (
 	"time"
 )
 
-// RunHeader is the header whose value, a random text of at most 128 bytes, the requests of one run share.
-const RunHeader = "Mir-Run"
-
 // EventRun is the private events that one list has stored.
 type EventRun struct {
 	ID     string    `json:"runId" answer:"required"`

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"iter"
 	"net/http"
@@ -18,8 +17,8 @@ type Event struct {
 }
 
 // SendEvents sends any number of events to the issuer's home, which makes claims of them, and yields
-// each one's result in order, as SubmitClaims does. It needs the issuer's API key. The private
-// events of one call are a run, which [Client.UndoEvents] can remove.
+// each one's result in order, as SubmitClaims does. It needs the issuer's API key. Private events
+// can be undone only if the client comes from [Client.InRun].
 func (c *Client) SendEvents(
 	ctx context.Context, events iter.Seq[Event], o SubmitOptions,
 ) iter.Seq2[*BatchResult, error] {
@@ -34,7 +33,7 @@ func (c *Client) SendEvents(
 			}
 		}
 	}
-	request := Request{Path: "/events", run: rand.Text()}
+	request := Request{Path: "/events"}
 	return inBatches(documents, func(batch [][]byte) ([]BatchResult, error) {
 		results, waiting := make([]BatchResult, len(batch)), make([]int, 0, len(batch))
 		for i := range batch {

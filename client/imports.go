@@ -13,6 +13,8 @@ type WriteResult struct {
 	Status int `json:"status" answer:"required"`
 	// Proven is the answer of GET /assertions/{id} after an assertion or a revocation: see [ProvenAssertion].
 	Proven json.RawMessage `json:"proven,omitzero"`
+	// Lookup is the link to share for an assertion. Earlier releases leave it out.
+	Lookup string `json:"lookup,omitzero"`
 
 	Message string        `json:"error,omitzero"`
 	Hint    string        `json:"hint,omitzero"`
@@ -35,6 +37,9 @@ type FileStatus struct {
 	Published []string `json:"published,omitzero"`
 	// Context is the signed context of that assertion.
 	Context string `json:"context,omitzero"`
+	// NoContentCode means that the issuer has chosen to publish no codes for the file, with an assertion
+	// of any type. Earlier releases do not keep that choice.
+	NoContentCode bool `json:"noContentCode,omitzero"`
 
 	// Apart from Claimed, the other members are set only if Assertion is not.
 

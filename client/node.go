@@ -63,6 +63,9 @@ type Policy struct {
 	Issuers          IssuerPolicy `json:"issuers"`
 	// PrivateFileNames means that the node never publishes the file names that its issuers send.
 	PrivateFileNames bool `json:"privateFileNames"`
+	// Runs means that the node keeps its issuers' runs, saved rules and choices of no content codes.
+	// Earlier releases do not.
+	Runs bool `json:"runs,omitzero"`
 }
 
 // IssuerPolicy is what a node asks of the issuers whose home it is.

@@ -39,6 +39,8 @@ type Client struct {
 	APIKeyFile string
 	Linked     bool          // Base comes from a look-up link, not from a flag
 	Patience   time.Duration // how long each request may wait; --retry-for sets it
+	// Run is the ID of the run that the requests belong to, and RunSource is its name. Both may be "".
+	Run, RunSource string
 
 	cmd         *cobra.Command
 	contacts    *contacts
@@ -97,7 +99,12 @@ func (c *Client) Node() (*client.Client, error) {
 	one.warnOfPlainText()
 	sender := *one.HTTP
 	sender.Transport = &retry.Transport{RoundTripper: sender.Transport, Policy: one.Policy()}
-	return client.New(c.Base.String(), client.Options{HTTP: &sender, APIKey: c.APIKey, Token: c.Token, UserAgent: "mir"})
+	options := client.Options{HTTP: &sender, APIKey: c.APIKey, Token: c.Token, UserAgent: "mir"}
+	node, err := client.New(c.Base.String(), options)
+	if err != nil {
+		return nil, err
+	}
+	return node.InRun(c.Run, c.RunSource), nil
 }
 
 // Answer is a node's answer, whatever its status.
