@@ -8,12 +8,23 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Attended reports whether a person sees the command's output and can answer a question.
+// FlagYes answers all of a command's questions with yes.
+const FlagYes = "yes"
+
+// Attended reports whether a person can see a question and answer it. Questions go to standard error,
+// so it does not matter where the output goes, or whether it is JSON.
 func Attended(cmd *cobra.Command) bool {
 	_, typed := Terminal(cmd.InOrStdin())
-	_, shown := Terminal(cmd.OutOrStdout())
+	_, shown := Terminal(cmd.ErrOrStderr())
 	return typed && shown
 }
+
+// SaidYes reports whether the command was given --yes.
+func SaidYes(cmd *cobra.Command) bool { return Flag(cmd, FlagYes) == "true" }
+
+// MayAsk reports whether a person is there to answer a question, and has not answered it with --yes.
+// Write everything that they need for the answer to standard error.
+func MayAsk(cmd *cobra.Command) bool { return Attended(cmd) && !SaidYes(cmd) }
 
 // Confirm asks a question, and reports whether the answer is yes. The only error is ErrInterrupted.
 func Confirm(cmd *cobra.Command, question string) (bool, error) {

@@ -63,14 +63,9 @@ func reviewReport(cmd *cobra.Command, node *cli.Client, notice *protocol.KeyComp
 	return confirm(cmd, question)
 }
 
-// mayAsk reports whether a person is there to answer questions, and has not turned them off.
-func mayAsk(cmd *cobra.Command) bool {
-	return cli.Attended(cmd) && !cli.WantsJSON(cmd) && cli.Flag(cmd, flagYes) != "true"
-}
-
 // confirm returns an error if a person answers a question with no. A script is not asked.
 func confirm(cmd *cobra.Command, question string) error {
-	if !mayAsk(cmd) {
+	if !cli.MayAsk(cmd) {
 		return nil
 	}
 	agreed, err := cli.Confirm(cmd, question)

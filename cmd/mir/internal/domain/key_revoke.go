@@ -29,7 +29,7 @@ func reviewRevocation(cmd *cobra.Command, node *cli.Client, r *protocol.KeyRevoc
 	cli.WarnOfCoverage(cmd, node)
 	cancels := warnOfCancelled(cmd, report, r)
 	needsSpare := warnOfNoSuccessor(cmd, report, r)
-	if needsSpare && key != nil && mayAsk(cmd) {
+	if needsSpare && key != nil && cli.MayAsk(cmd) {
 		linked, err := offerSpare(cmd, r, key)
 		if err != nil {
 			return err
