@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"mirnode/api"
+	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -83,6 +84,13 @@ var guarded = []guardedRoute{
 	{"POST /assertions/:assertionId/revoke", (*publisher).newRevocation},
 	{"POST /assertions/batch", (*publisher).newBatch},
 	{"POST /assertions/check", fixed("/assertions/check", `{"type":"ISSUED_BY","files":[{"hash":"`+file("x")+`"}]}`)},
+	{"GET /issuers/:issuerId/runs of assertions", own("/runs?kind=assertions", "")},
+	{"GET /issuers/:issuerId/runs/:runId of assertions", aboutARun(revokedRun, "/runs/%s")},
+	{"POST /issuers/:issuerId/runs/:runId/undo of assertions", aboutARun(revokedRun, "/runs/%s/undo")},
+	{"GET /issuers/:issuerId/sources", own("/sources", "")},
+	{"PUT /issuers/:issuerId/sources", func(p *publisher, _ *testing.T) (string, string) {
+		return "/issuers/" + p.id + "/sources", `{"sources":[{"source":"` + rand.Text() + `","type":"ISSUED_BY","rules":{}}]}`
+	}},
 	{"POST /assertions/lookup", fixed("/assertions/lookup", hashes(file("x")))},
 	{"GET /api-key", fixed("/api-key", "")},
 	{"GET /issuers/:issuerId/api-keys", own("/api-keys", "")},
@@ -112,7 +120,10 @@ var guarded = []guardedRoute{
 		return "/events/" + p.newPrivateEvent(t, "4712"), ""
 	}},
 	{"GET /issuers/:issuerId/events/runs", own("/events/runs", "")},
-	{"POST /issuers/:issuerId/events/runs/:runId/undo", undoOfARun},
+	{"POST /issuers/:issuerId/events/runs/:runId/undo", aboutARun(runOfEvents, "/events/runs/%s/undo")},
+	{"GET /issuers/:issuerId/runs of events", own("/runs?kind=events", "")},
+	{"GET /issuers/:issuerId/runs/:runId of events", aboutARun(runOfEvents, "/runs/%s")},
+	{"POST /issuers/:issuerId/runs/:runId/undo of events", aboutARun(runOfEvents, "/runs/%s/undo")},
 	{"POST /issuers/:issuerId/events/erase", own("/events/erase", `{"userExternalId":"4711"}`)},
 	{"DELETE /issuers/:issuerId/events/key", own("/events/key", "")},
 }
@@ -226,8 +237,25 @@ func TestPastedAPIKey(t *testing.T) {
 	}
 }
 
-// undoOfARun stores a run of one private event, whatever the issuer has chosen, and names it.
-func undoOfARun(p *publisher, t *testing.T) (target, body string) {
+// aboutARun is a request about a new run. Its path has %s in the place of the run's ID.
+func aboutARun(newRun func(*publisher, *testing.T) string, path string) func(*publisher, *testing.T) (string, string) {
+	return func(p *publisher, t *testing.T) (string, string) {
+		return "/issuers/" + p.id + fmt.Sprintf(path, newRun(p, t)), ""
+	}
+}
+
+// revokedRun returns the ID of a new run, whose only assertion is revoked.
+func revokedRun(p *publisher, t *testing.T) string {
+	t.Helper()
+	run := client.NewRunID()
+	target, body := p.newAssertion(t)
+	id := decoded[client.Written](t, p.f.post(t, target, body, "x-api-key", p.apiKey, client.RunHeader, run)).Assertion.ID
+	answered(t, "the revocation", p.post(t, "/assertions/"+id+"/revoke", encoded(p.revocation(id, "REVOKE"))), 200)
+	return run
+}
+
+// runOfEvents stores a run of one private event, whatever the issuer has chosen, and returns its ID.
+func runOfEvents(p *publisher, t *testing.T) string {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)
 	must(t, err)
@@ -237,9 +265,8 @@ func undoOfARun(p *publisher, t *testing.T) (target, body string) {
 	}
 	claim, err := draft.Sign(key)
 	must(t, err)
-	_, err = p.f.store.AppendPrivate(t.Context(), p.id, rand.Text(), []store.ClaimToAppend{{Claim: claim}})
+	run := &store.RunRequest{ID: p.f.store.RunNamed(rand.Text()), Kind: store.EventsRun}
+	_, err = p.f.store.AppendPrivate(t.Context(), p.id, run, []store.ClaimToAppend{{Claim: claim}})
 	must(t, err)
-	runs, err := p.f.store.PrivateRuns(t.Context(), p.id, 1)
-	must(t, err)
-	return fmt.Sprintf("/issuers/%s/events/runs/run_%x/undo", p.id, runs[0].ID), ""
+	return run.ID.String()
 }

@@ -20,7 +20,7 @@ var (
 	anyOrigin  = []string{"*"}
 	// Subdomains are left out, because they may be other people's servers.
 	httpsForAYear = []string{"max-age=31536000"}
-	exposed       = []string{"Age, ETag, Link, Location, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
+	exposed       = []string{"Age, ETag, Link, Location, Mir-Run, RateLimit, RateLimit-Policy, Retry-After, X-Request-Id"}
 )
 
 // middleware surrounds every request with an ID, the common headers, recovery from panics, the log

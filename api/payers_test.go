@@ -35,6 +35,7 @@ var protectedRoutes = map[string][]string{
 	"it deletes something": {
 		"DELETE /auth/account", "DELETE /orgs/:orgId", "DELETE /webhooks/:webhookId", "POST /issuers/:issuerId/events/erase",
 		"GET /issuers/:issuerId/events/runs", "POST /issuers/:issuerId/events/runs/:runId/undo",
+		"POST /issuers/:issuerId/runs/:runId/undo",
 	},
 	"it logs somebody in": {
 		"POST /auth/magic-link", "POST /auth/magic-link/consume", "POST /auth/code", "POST /auth/passkey/options",
@@ -44,6 +45,7 @@ var protectedRoutes = map[string][]string{
 	"it lists what can be revoked": {
 		"GET /issuers/:issuerId/api-keys", "GET /issuers/:issuerId/signing-keys", "GET /webhooks",
 		"GET /issuers/:issuerId", "GET /issuers/:issuerId/events/key", "GET /api-key",
+		"GET /issuers/:issuerId/runs", "GET /issuers/:issuerId/runs/:runId",
 		"GET /links/status", "GET /partners/link/status", "GET /partners/links",
 	},
 	"it reports a stolen key":          {"POST /issuers/:issuerId/events/key/report"},

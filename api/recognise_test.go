@@ -121,6 +121,9 @@ func TestWhatARunIs(t *testing.T) {
 		r := request("POST", "/events", body)
 		r.Header.Set("X-Api-Key", shop.apiKey)
 		r.Header.Set(client.RunHeader, run)
+		if strings.HasPrefix(body, "userExternalId") {
+			r.Header.Set("Content-Type", "text/csv")
+		}
 		if w := f.do(t, r); w.Code >= 300 {
 			t.Fatalf("sending %s got %d %s, want a success", body, w.Code, w.Body)
 		}
@@ -128,25 +131,26 @@ func TestWhatARunIs(t *testing.T) {
 	order := func(user string) string { return event(user, "transaction.completed", at) }
 	send("night", "["+order("a")+","+order("b")+"]")
 	send("", "["+order("a")+","+order("c")+"]")
+	send("", "userExternalId,eventType,occurredAt\ne,transaction.completed,"+at)
 	send("night", order("d"))
 	send("", order("live"))
 	send("nothing new", "["+order("a")+"]")
 	list := decoded[client.EventRuns](t, shop.send(t, "GET", runs, "")).Runs
-	if len(list) != 2 || list[0].Events != 3 || list[1].Events != 1 {
-		t.Fatalf("the runs are %+v, want one of three events, and then one of one", list)
+	if len(list) != 2 || list[0].Events != 1 || list[1].Events != 3 {
+		t.Fatalf("the runs are %+v, want the table of one event, and then the night of three", list)
 	}
 
-	undo := "/events/runs/" + list[0].ID + "/undo"
+	undo := "/events/runs/" + list[1].ID + "/undo"
 	answered(t, "another shop", other.post(t, "/issuers/"+other.id+undo, ""), 404)
 	answered(t, "no ID", shop.post(t, runs+"/last/undo", ""), 404)
 	answered(t, "an erasure", shop.post(t, "/issuers/"+shop.id+"/events/erase", `{"userExternalId":"b"}`), 201)
 	answered(t, "the undo", shop.post(t, "/issuers/"+shop.id+undo, ""), 200, `"removed":2`, `"undoneAt"`)
 	answered(t, "an undone event", shop.post(t, "/events", order("a")), 201)
 	answered(t, "a second undo", shop.post(t, "/issuers/"+shop.id+undo, ""), 200, `"removed":0`)
-	for user, want := range map[string]int{"a": 200, "b": 410, "c": 200, "d": 201, "live": 200} {
+	for user, want := range map[string]int{"a": 200, "b": 410, "c": 200, "d": 201, "e": 200, "live": 200} {
 		answered(t, user+"'s event", shop.post(t, "/events", order(user)), want)
 	}
-	if last := decoded[client.EventRuns](t, shop.send(t, "GET", runs, "")).Runs[0]; last.ID != list[0].ID {
-		t.Errorf("the last run is %+v, want the undone one", last)
+	if last := decoded[client.EventRuns](t, shop.send(t, "GET", runs, "")).Runs[1]; last.UndoneAt.IsZero() {
+		t.Errorf("the earlier run is %+v, want it undone", last)
 	}
 }

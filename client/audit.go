@@ -31,6 +31,11 @@ type AuditRow struct {
 	MIR          struct {
 		Issuer, Name, Domain, Key, Peer, Client, Target, Subject, Answer string
 		Omitted                                                          uint64
+
+		// Run is the ID of the request's run. Count is how many writes or events a batch or a list has stored,
+		// or how many an undo has undone. Earlier releases have neither.
+		Run   string
+		Count int
 	} `json:"mir"`
 }
 

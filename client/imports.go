@@ -9,7 +9,7 @@ import (
 // WriteResult is the outcome of one write in the answer to POST /assertions/batch.
 type WriteResult struct {
 	Index int `json:"index"` // of the write in the request, from 0
-	// Status is 201 for a write that is new, 200 for a duplicate, and otherwise that of the refusal.
+	// Status is 201 for a write that is new, 200 for a duplicate or an edit, and otherwise that of the refusal.
 	Status int `json:"status" answer:"required"`
 	// Proven is the answer of GET /assertions/{id} after an assertion or a revocation: see [ProvenAssertion].
 	Proven json.RawMessage `json:"proven,omitzero"`

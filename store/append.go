@@ -85,7 +85,7 @@ func single(appended []Appended, err error) (Appended, error) {
 //
 // From then on a revocation or an edit counts for the assertion that it names, if its issuer is the
 // same. The caller must have checked that it may. With the rule CheckPreconditions the store checks
-// a part of that itself, and returns ErrConflict.
+// a part of that itself, and returns ErrConflict. An assertion's run can cause the errors of CheckRun.
 //
 // AppendRecords does not return before it is known whether the records are written: after an error
 // of the context they are not.
@@ -99,7 +99,9 @@ func (s *Store) AppendRecords(ctx context.Context, records []RecordToAppend, rul
 		if items[i], err = s.item(r.Record, r.Provenance); err != nil {
 			return nil, err
 		}
-		items[i].fileName = r.FileName
+		if a, ok := r.Record.(*protocol.Assertion); ok && r.Private != (Private{}) {
+			items[i].private = &privateItem{Private: r.Private, of: &a.Payload, shelf: s.privateShelf(a.Payload.IssuerID)}
+		}
 	}
 	preconditions := slices.Contains(rules, CheckPreconditions)
 	appended, err := s.appendTogether(ctx, items, preconditions)
@@ -253,9 +255,16 @@ type item struct {
 	indexKeys indexkey.Set
 	known     index.Lookup // finds the record if it is held
 	parsed    protocol.Record
-	relation  *relation // of assertions, revocations and edits; nil for others
-	fileName  *FileName // nil for none
-	noReceipt bool      // see ClaimToAppend
+	relation  *relation    // of assertions, revocations and edits; nil for others
+	private   *privateItem // nil for none
+	noReceipt bool         // see ClaimToAppend
+}
+
+// privateItem is what is kept beside an assertion.
+type privateItem struct {
+	Private
+	of    *protocol.AssertionPayload
+	shelf uint64 // of its issuer
 }
 
 // item prepares a verified record, in the caller's goroutine: all callers wait for the committer.

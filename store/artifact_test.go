@@ -367,7 +367,7 @@ func TestAFileNameIsWrittenWithItsRecordAndSurvivesARestart(t *testing.T) {
 		}
 	}
 	wantName("")
-	named := []store.RecordToAppend{{Record: assertion, FileName: &name}}
+	named := []store.RecordToAppend{{Record: assertion, Private: store.Private{FileName: name.Name}}}
 	if _, err := s.AppendRecords(t.Context(), named); err != nil {
 		t.Fatal(err)
 	}

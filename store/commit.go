@@ -169,13 +169,22 @@ func (t *transaction) handle(r *request, a *answer) error {
 		if err := t.append(&r.items[i], &a.appended[i]); err != nil {
 			return err
 		}
-		if name := r.items[i].fileName; name != nil && a.appended[i].Err == nil {
-			if err := t.putFileName(name); err != nil {
-				return err
-			}
+		if err := t.keepPrivate(r.items[i].private, &a.appended[i]); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// keepPrivate writes what is kept beside an assertion that has just been appended. p may be nil.
+func (t *transaction) keepPrivate(p *privateItem, a *Appended) error {
+	if p == nil || a.Err != nil {
+		return nil //nolint:nilerr // the record is refused, and the transaction goes on
+	}
+	if err := t.describeFile(p.of.IssuerID, p.of.Artifact, &p.Private); err != nil || p.Run == nil || a.Duplicate {
+		return err
+	}
+	return t.addToRun(p.shelf, p.Run, a.Record.Seq, 1, a.Record.IDHash[:])
 }
 
 // refusal returns the first reason why one of the records cannot be appended.
@@ -191,6 +200,9 @@ func (t *transaction) refusal(items []item) error {
 			err = erased
 		} else if erased := t.erasedEvent(items[i].parsed); erased != nil {
 			err = erased
+		}
+		if p := items[i].private; err == nil && p != nil {
+			err = checkRun(t.tx, p.shelf, p.Run)
 		}
 		if err != nil {
 			return err

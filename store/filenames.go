@@ -1,14 +1,13 @@
 package store
 
 import (
-	"bytes"
 	"context"
-	"fmt"
-	"math"
 
-	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 )
+
+// This file keeps what an issuer's team has said about a file: its name, and that no content codes
+// are to be published for it. Each row needs an assertion, which bounds them.
 
 // FileName is what an issuer's team calls a file. Like a note, it is this node's own: no record and
 // no log has it, and no peer gets it.
@@ -18,46 +17,68 @@ type FileName struct {
 	Name     string   // "" removes the name
 }
 
-func fileNameKey(issuer string, artifact [32]byte) []byte {
+// marked is the value of a row whose key says everything.
+var marked = []byte{1}
+
+func fileKey(issuer string, artifact [32]byte) []byte {
 	return append([]byte(issuer), artifact[:]...)
 }
 
 // PutFileName sets or removes a name, and returns when that is safe on disk. The caller bounds the
-// name. [RecordToAppend] sets one without a commit of its own. The errors are those of writing.
+// name. [Private] sets a file's first name without a commit of its own. The errors are those of writing.
 func (s *Store) PutFileName(ctx context.Context, name FileName) error {
-	return s.submit(ctx, &request{weight: 1, bytes: int64(len(name.Name)),
-		work: func(t *transaction) (refused, failed error) { return nil, t.putFileName(&name) }}).err
+	return s.putTeamRow(ctx, fileNames, fileKey(name.Issuer, name.Artifact), []byte(name.Name))
 }
 
-func (t *transaction) putFileName(name *FileName) (err error) {
-	bucket := t.tx.Bucket(logdb.FileNamesBucket)
-	if bucket == nil {
-		if bucket, err = t.tx.CreateBucket(logdb.FileNamesBucket); err != nil {
+// PutNoContentCode sets or removes an issuer's mark that a file is to have no content codes, and returns
+// when that is safe on disk. The errors are those of writing.
+func (s *Store) PutNoContentCode(ctx context.Context, issuer string, artifact [32]byte, none bool) error {
+	var value []byte
+	if none {
+		value = marked
+	}
+	return s.putTeamRow(ctx, noCodes, fileKey(issuer, artifact), value)
+}
+
+func (s *Store) putTeamRow(ctx context.Context, b teamBucket, key, value []byte) error {
+	return s.submit(ctx, &request{weight: 1, bytes: int64(len(value)),
+		work: func(t *transaction) (refused, failed error) { return nil, b.set(t, key, value) }}).err
+}
+
+// describeFile stores what comes with an assertion about its file. A file that has a name keeps it.
+func (t *transaction) describeFile(issuer string, artifact [32]byte, p *Private) error {
+	key := fileKey(issuer, artifact)
+	if p.NoContentCode {
+		if err := noCodes.set(t, key, marked); err != nil {
 			return err
 		}
 	}
-	key := fileNameKey(name.Issuer, name.Artifact)
-	sealed := logdb.Seal(logdb.FileNamesBucket, key, []byte(name.Name))
-	if bytes.Equal(bucket.Get(key), sealed) {
+	if p.FileName == "" {
 		return nil
 	}
-	_, err = t.setCounted(bucket, key, sealed, math.MaxUint64, "file names") // each needs an assertion
-	return err
+	if earlier, _ := fileNames.get(t.tx, key); earlier != nil { // a damaged name is replaced
+		return nil
+	}
+	return fileNames.set(t, key, []byte(p.FileName))
 }
 
 // FileName returns an issuer's name for a file, or "" if there is none. A damaged name is an error.
-func (s *Store) FileName(ctx context.Context, issuer string, artifact [32]byte) (name string, err error) {
-	err = s.view(ctx, func(tx kv.Tx) error {
-		bucket := tx.Bucket(logdb.FileNamesBucket)
-		if bucket == nil {
-			return nil
-		}
-		key := fileNameKey(issuer, artifact)
-		sealed := bucket.Get(key)
-		if name = string(logdb.UnsealMended(logdb.FileNamesBucket, key, sealed)); name == "" && sealed != nil {
-			return fmt.Errorf("the name of the file %x is damaged, and the next start deletes it", artifact)
-		}
-		return nil
+func (s *Store) FileName(ctx context.Context, issuer string, artifact [32]byte) (string, error) {
+	name, err := s.teamRow(ctx, fileNames, fileKey(issuer, artifact))
+	return string(name), err
+}
+
+// NoContentCode reports whether an issuer has marked a file to have no content codes. A damaged mark is
+// an error.
+func (s *Store) NoContentCode(ctx context.Context, issuer string, artifact [32]byte) (bool, error) {
+	mark, err := s.teamRow(ctx, noCodes, fileKey(issuer, artifact))
+	return mark != nil, err
+}
+
+func (s *Store) teamRow(ctx context.Context, b teamBucket, key []byte) (value []byte, err error) {
+	err = s.view(ctx, func(tx kv.Tx) (err error) {
+		value, err = b.get(tx, key)
+		return err
 	})
-	return name, err
+	return value, err
 }

@@ -63,10 +63,10 @@ func (s *Store) privateShelf(issuer string) uint64 { return beUint64(s.mark("iss
 
 // AppendPrivate stores up to MaxBatch verified claims of an issuer as private ones, and returns when
 // they and their commitments in the local log are safe on disk. An event is kept once, whatever key
-// signs it. The new claims belong to the run with this name, or to none for "". Errors: ErrInvalid without
-// a local log, and those of AppendClaim.
+// signs it. The new claims belong to the run, unless that is nil. Errors: ErrInvalid without a local log,
+// and those of CheckRun and AppendClaim.
 func (s *Store) AppendPrivate(
-	ctx context.Context, issuer, run string, claims []ClaimToAppend,
+	ctx context.Context, issuer string, run *RunRequest, claims []ClaimToAppend,
 ) ([]PrivateResult, error) {
 	if len(claims) > MaxBatch || s.logs.local.Load() == nil {
 		return nil, fmt.Errorf("%w: private claims need a local log, and batches of at most %d", ErrInvalid, MaxBatch)
@@ -93,6 +93,9 @@ func (s *Store) AppendPrivate(
 		if err := s.localReady(); err != nil {
 			return err, nil
 		}
+		if err := checkRun(t.tx, shelf, run); err != nil {
+			return err, nil
+		}
 		db, err := privatedb.Create(t.tx)
 		if err != nil {
 			return nil, err
@@ -104,7 +107,7 @@ func (s *Store) AppendPrivate(
 				return nil, err
 			}
 		}
-		return nil, t.addToRun(shelf, run, results)
+		return nil, t.addClaimsToRun(shelf, run, results)
 	}
 	answer := s.submit(ctx, r)
 	if answer.err != nil {

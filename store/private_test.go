@@ -39,7 +39,7 @@ func TestPrivateClaims(t *testing.T) {
 			private = append(private, store.ClaimToAppend{Claim: claim})
 		}
 	}
-	results, err := s.AppendPrivate(ctx, "shop", "", append(private, private[0]))
+	results, err := s.AppendPrivate(ctx, "shop", nil, append(private, private[0]))
 	must(err)
 	first, again := results[0], results[len(private)]
 	if first.Duplicate || !again.Duplicate || again.Receipt.Index != first.Receipt.Index || slices.Equal(first.Salt, results[1].Salt) {
@@ -114,7 +114,7 @@ func TestPrivateClaims(t *testing.T) {
 			t.Errorf("%d erased, want %d: %v", erased, want, err)
 		}
 	}
-	results, err = s.AppendPrivate(ctx, "shop", "", private[:2])
+	results, err = s.AppendPrivate(ctx, "shop", nil, private[:2])
 	must(err)
 	if _, erased := errors.AsType[*store.ErasedError](results[0].Err); !erased || !results[1].Duplicate {
 		t.Errorf("an erased and a known claim: %+v", results)

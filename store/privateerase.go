@@ -95,7 +95,7 @@ func (s *Store) TraceAnyPrivate(ctx context.Context, sigHash [32]byte) (trace Pr
 
 // PurgePrivate erases the private claims of some issuers, and those of every domain for which
 // causeOf returns a cause. It reads all private claims, a batch at a time. It returns how many it
-// has erased for each issuer or cause, even after an error.
+// has erased for each issuer or cause, even after an error. The saved rules of those issuers go too.
 func (s *Store) PurgePrivate(
 	ctx context.Context, issuers []string, causeOf func(domain string) string,
 ) (erased map[string]int, _ error) {
@@ -104,6 +104,9 @@ func (s *Store) PurgePrivate(
 		shelves[s.privateShelf(issuer)] = issuer
 	}
 	erased = make(map[string]int)
+	if err := s.forgetRules(ctx, func(key []byte) bool { return shelves[beUint64(key)] != "" }); err != nil {
+		return erased, err
+	}
 	var after privatedb.Event
 	for {
 		var states []privatedb.State

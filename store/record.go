@@ -41,7 +41,15 @@ type ClaimToAppend struct {
 type RecordToAppend struct {
 	Record     protocol.Record
 	Provenance Provenance
-	FileName   *FileName // is stored in the record's transaction; nil for none
+	Private    Private // only for an assertion
+}
+
+// Private is what an assertion's home keeps beside it for the issuer's team. It is stored in the assertion's
+// transaction.
+type Private struct {
+	FileName      string      // becomes the file's name, unless it has one
+	NoContentCode bool        // see [Store.PutNoContentCode]
+	Run           *RunRequest // nil for none; a duplicate joins no run
 }
 
 // Appended is the answer for one claim or record.

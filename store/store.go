@@ -234,6 +234,12 @@ func (s *Store) start(dir string) error {
 		s.routines.Wait()
 		return errors.Join(err, s.index().Close())
 	}
+	if s.options.follower() {
+		return nil
+	}
+	if err := s.moveOlderRuns(noContext); err != nil { // a full disk must not prevent a start
+		s.logger.Warn("the runs of events from an earlier release cannot be undone until the next start", "error", err)
+	}
 	return nil
 }
 

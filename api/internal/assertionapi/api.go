@@ -39,6 +39,7 @@ type Reader interface {
 	AppendList(ctx context.Context, dst []byte, issuerID string, limit int, cursor string,
 		caller *hosted.Caller) ([]byte, error)
 	AppendWritten(ctx context.Context, dst []byte, w *assertions.Written) ([]byte, error)
+	LookupLink(artifact [32]byte) string
 }
 
 // Homes refuses what concerns an issuer whose home is another node.

@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/serving/moderation/budget"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 	batchWriters = 50
 
 	batchHint = `send {"writes":[…]} with up to 100 of {"assertion":{…}}, {"assertionId":"…","contentCode":{…}}, ` +
-		`{"assertionId":"…","revocation":{…}} and {"assertionId":"…","supersession":{…}}`
+		`{"assertionId":"…","revocation":{…}}, {"assertionId":"…","supersession":{…}} and {"assertionId":"…","edit":{…}}`
 )
 
 var batchLimits = strictjson.Limits{Depth: 7, Values: MaxHashes * AssertionLimits.Values}
@@ -38,6 +39,7 @@ type batchItem struct {
 	assertionWrite
 	document []byte // the body that its own route would get
 	err      error  // why it is refused
+	isNew    bool   // it has been carried out, and is no duplicate
 	result   client.WriteResult
 }
 
@@ -62,9 +64,17 @@ func (a *API) writeBatch(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	var run *store.RunRequest
+	// Only new assertions join a run, so no header can stand in the way of a revocation.
+	if slices.ContainsFunc(items, func(item *batchItem) bool { return item.outcome == writeCreated }) {
+		if run, err = a.Auth.JoinRun(c, &caller, store.AssertionsRun, ""); err != nil {
+			return err
+		}
+	}
 	var writers errgroup.Group
 	writers.SetLimit(batchWriters)
 	for _, item := range items {
+		item.run = run
 		if item.err == nil {
 			item.err = a.chargeItem(c, &caller, item)
 		}
@@ -76,9 +86,14 @@ func (a *API) writeBatch(c *gin.Context) error {
 		}
 	}
 	_ = writers.Wait() // each item has its own error
+	row := auth.RowOf(c)
+	for _, item := range items {
+		if item.isNew {
+			row.Count++
+		}
+	}
 	// A new write is a revocation or has been paid for, and either bounds the rows.
-	isNew := func(item *batchItem) bool { return item.result.Status == http.StatusCreated }
-	if err := a.Auth.AdmitEnding(c, slices.ContainsFunc(items, isNew)); err != nil {
+	if err := a.Auth.AdmitEnding(c, row.Count > 0); err != nil {
 		return err
 	}
 	return wire.WriteValue(c, http.StatusOK, map[string]any{"results": a.resultsOf(c, items)})
@@ -106,7 +121,7 @@ func (a *API) decodeBatch(document []byte) (items []*batchItem, err error) {
 		return err
 	}
 	err = wire.ReadShape(document, batchLimits, batchHint,
-		wire.Shape{{Name: "writes", Required: true, Take: takeEach(batchHint, takeItem)}})
+		wire.Shape{{Name: "writes", Required: true, Take: wire.TakeEach(MaxHashes, batchHint, takeItem)}})
 	return items, err
 }
 
@@ -125,14 +140,14 @@ func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
 	err := wire.Shape{
 		{Name: "assertionId", Take: wire.TakeText(&named)}, body("assertion", a.createAssertion),
 		body("contentCode", a.addContentCode), body("revocation", a.revokeAssertion),
-		body("supersession", a.supersedeAssertion),
+		body("supersession", a.supersedeAssertion), body("edit", a.editAssertion),
 	}.Read(v, where, batchHint)
 	if err != nil {
 		return nil, err
 	}
 	if len(decoders) != 1 {
 		return nil, wire.BadRequest(batchHint,
-			"%s must have exactly one of assertion, contentCode, revocation and supersession", where)
+			"%s must have exactly one of assertion, contentCode, revocation, supersession and edit", where)
 	}
 	id, invalid := protocol.ParseAssertionID(named)
 	item.assertionWrite, item.err = decoders[0](id, item.document)
@@ -172,12 +187,18 @@ func (a *API) writeItem(ctx context.Context, caller hosted.Caller, item *batchIt
 		return err
 	}
 	outcome := item.outcome
-	item.result.Status = http.StatusCreated
+	item.isNew = !written.Duplicate
+	item.result.Status = http.StatusOK
 	if written.Duplicate {
 		refund()
-		outcome, item.result.Status = writeDuplicate, http.StatusOK
+		outcome = writeDuplicate
+	} else if outcome != writeEdited {
+		item.result.Status = http.StatusCreated
 	}
 	a.Metrics.Written.WithLabelValues(outcome).Inc()
+	if item.outcome == writeCreated || item.outcome == writeSuperseded {
+		item.result.Lookup = a.Reader.LookupLink(written.State.Artifact)
+	}
 	if item.outcome != writeCoded {
 		item.result.Proven, err = a.Reader.AppendGet(ctx, nil, written.State.IDHash, nil)
 	}

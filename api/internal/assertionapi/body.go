@@ -112,6 +112,7 @@ func submissionShape(s *assertions.Submission) wire.Shape {
 		{Name: "artifactMimeType", Take: wire.TakeText(&s.Metadata.ArtifactMimeType)},
 		{Name: "artifactByteSize", Take: wire.TakeSize(&s.Metadata.ArtifactByteSize)},
 		{Name: "note", Take: wire.TakeText(&s.Note)},
+		{Name: "noContentCode", Take: wire.TakeBool(&s.NoContentCode)},
 		{Name: "tags", Take: wire.TakeTexts(&s.Metadata.Tags, maxTags)},
 		{Name: "context", Take: wire.TakeText(&s.Metadata.Context)},
 	}...)

@@ -1,7 +1,6 @@
 package assertionapi
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -78,7 +77,7 @@ func (r *checkRequest) decode(document []byte) error {
 	var kind string
 	err := wire.ReadShape(document, checkLimits, checkHint, wire.Shape{
 		{Name: "type", Required: true, Take: wire.TakeText(&kind)},
-		{Name: "files", Required: true, Take: takeEach(checkHint, r.takeFile)},
+		{Name: "files", Required: true, Take: wire.TakeEach(MaxHashes, checkHint, r.takeFile)},
 	})
 	r.kind = protocol.AssertionType(kind)
 	switch {
@@ -114,26 +113,4 @@ func (r *checkRequest) takeFile(v strictjson.Value, where string) error {
 	}
 	r.files = append(r.files, file)
 	return err
-}
-
-// takeEach accepts a list of up to MaxHashes objects, and passes each to take.
-func takeEach(hint string, take func(strictjson.Value, string) error) func(strictjson.Value, string) error {
-	return func(list strictjson.Value, where string) error {
-		if err := wire.Needs(list, strictjson.Array, where); err != nil {
-			return err
-		}
-		if list.Len() == 0 || list.Len() > MaxHashes {
-			return wire.BadRequest(hint, "%s has %d items, but must have 1 to %d", where, list.Len(), MaxHashes)
-		}
-		for i := range list.Len() {
-			item := fmt.Sprintf("%s[%d]", where, i)
-			if err := wire.Needs(list.Element(i), strictjson.Object, item); err != nil {
-				return err
-			}
-			if err := take(list.Element(i), item); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
 }

@@ -9,10 +9,12 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/serving/rules/runs"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/audit"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // The outcomes of writes, for the metrics.
@@ -31,7 +33,8 @@ type assertionWrite struct {
 	spend   auth.Charge
 	free    bool                        // it counts against no quota
 	check   func(context.Context) error // refuses what belongs to another node
-	do      func(context.Context, hosted.Caller) (*assertions.Written, error)
+	do      func(context.Context, hosted.Caller, *store.RunRequest) (*assertions.Written, error)
+	run     *store.RunRequest // of its request, or nil; only a new assertion joins it
 }
 
 // decodeWrite parses the body of a write. id is the assertion that the request names, if it names one.
@@ -42,8 +45,10 @@ func (a *API) createAssertion(_ [32]byte, document []byte) (assertionWrite, erro
 	submission, err := DecodeSubmission(document)
 	return assertionWrite{
 		outcome: writeCreated, spend: a.Auth.ChargeWrite, check: a.checkPayload(submission.Payload),
-		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
-			return a.Writer.Create(ctx, caller, submission)
+		do: func(ctx context.Context, caller hosted.Caller, run *store.RunRequest) (*assertions.Written, error) {
+			submission.Run = run
+			written, err := a.Writer.Create(ctx, caller, submission)
+			return written, runs.Explain(err)
 		},
 	}, err
 }
@@ -54,7 +59,7 @@ func (a *API) revokeAssertion(id [32]byte, document []byte) (assertionWrite, err
 	revocation, err := decodeRevocation(document)
 	return assertionWrite{
 		outcome: writeRevoked, free: true, spend: a.Auth.ChargeRevocation, check: a.checkPayload(revocation.Payload),
-		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+		do: func(ctx context.Context, caller hosted.Caller, _ *store.RunRequest) (*assertions.Written, error) {
 			return a.Writer.Revoke(ctx, caller, id, revocation)
 		},
 	}, err
@@ -65,7 +70,7 @@ func (a *API) supersedeAssertion(id [32]byte, document []byte) (assertionWrite, 
 	revocation, successor, err := decodeSupersession(document)
 	return assertionWrite{
 		outcome: writeSuperseded, spend: a.Auth.ChargeWrite, check: a.checkPayload(successor.Payload),
-		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+		do: func(ctx context.Context, caller hosted.Caller, _ *store.RunRequest) (*assertions.Written, error) {
 			return a.Writer.Supersede(ctx, caller, id, revocation, successor)
 		},
 	}, err
@@ -77,7 +82,7 @@ func (a *API) editAssertion(id [32]byte, document []byte) (assertionWrite, error
 	return assertionWrite{
 		outcome: writeEdited, spend: a.Auth.ChargeWrite,
 		check: func(ctx context.Context) error { return a.Homes.CheckAssertion(ctx, id) },
-		do: func(ctx context.Context, caller hosted.Caller) (*assertions.Written, error) {
+		do: func(ctx context.Context, caller hosted.Caller, _ *store.RunRequest) (*assertions.Written, error) {
 			return a.Editor.Edit(ctx, caller, id, patch)
 		},
 	}, err
@@ -124,6 +129,11 @@ func (a *API) writing(decode decodeWrite) wire.Handler {
 		if err := write.spend(c, &caller); err != nil {
 			return err
 		}
+		if write.outcome == writeCreated {
+			if write.run, err = a.Auth.JoinRun(c, &caller, store.AssertionsRun, ""); err != nil {
+				return err
+			}
+		}
 		return a.carryOut(c, &write, caller)
 	}
 }
@@ -134,10 +144,10 @@ func (a *API) chargedWrite(
 	ctx context.Context, header http.Header, write *assertionWrite, caller hosted.Caller,
 ) (written *assertions.Written, err error) {
 	if write.free {
-		return write.do(ctx, caller)
+		return write.do(ctx, caller, write.run)
 	}
 	err = a.Limit.NewPlan(header, &caller, hosted.UseWrites).WithinQuota(func() (_ bool, err error) {
-		written, err = write.do(ctx, caller)
+		written, err = write.do(ctx, caller, write.run)
 		return err == nil && !written.Duplicate, err
 	})
 	return written, err

@@ -13,7 +13,7 @@ import (
 
 // Clients check that an export's last line ends with a number, so the last column must stay one.
 const rowColumns = "sequence,time,node,category,action,outcome,status,request,organisation,issuer,name,domain,key," +
-	"account,peer,client,target,subject,answer,omitted\r\n"
+	"account,peer,client,target,subject,answer,omitted,run,count\r\n"
 
 // appendCSV appends a row in rowColumns. A field that a spreadsheet would run as a formula gets an apostrophe.
 func appendCSV(b []byte, proven client.ProvenRow) ([]byte, error) {
@@ -27,7 +27,7 @@ func appendCSV(b []byte, proven client.ProvenRow) ([]byte, error) {
 		r.Observer.Name, strings.Join(r.Event.Category, " "), r.Event.Action, r.Event.Outcome,
 		strconv.Itoa(r.HTTP.Response.Status), r.HTTP.Request.ID, r.Organisation.ID, m.Issuer, m.Name, m.Domain, m.Key,
 		cmp.Or(r.User.ID, r.User.Name), m.Peer, m.Client, m.Target, m.Subject, m.Answer,
-		strconv.FormatUint(m.Omitted, 10),
+		strconv.FormatUint(m.Omitted, 10), m.Run, strconv.Itoa(m.Count),
 	}
 	for i, field := range fields {
 		if strings.IndexAny(field, "=+-@\t\r") == 0 {

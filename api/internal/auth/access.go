@@ -22,8 +22,9 @@ import (
 // Row is a request's row while it is made.
 type Row struct {
 	audit.Row
-	Keyed  bool // it has an API key or a program's token, right or wrong
-	logged bool
+	Keyed    bool // it has an API key or a program's token, right or wrong
+	logged   bool
+	unneeded bool // see [NeedsNoRow]
 
 	billing    budget.Billing    // if it differs from the route's
 	session    string            // the ID of the session, or of the program's token
@@ -89,6 +90,10 @@ func (a *Authenticator) AdmitKey(c *gin.Context) error {
 	return a.admit(c)
 }
 
+// NeedsNoRow notes that a request has succeeded, has changed nothing, and has told its sender only what
+// the same sender has said before. Such a request gets no row, and so costs no storage.
+func NeedsNoRow(c *gin.Context) { RowOf(c).unneeded = true }
+
 // NoteSubject notes what a partner learns about a subject, for the person behind it.
 func NoteSubject(c *gin.Context, subject, answer string) {
 	if row := accessOf(c); row != nil && row.Issuer != "" && subject != "" {
@@ -120,7 +125,7 @@ func (a *Authenticator) FinishRow(c *gin.Context, status int) audit.Row {
 // one by which a person changes something, or tries to. Its sender pays for the row.
 func (a *Authenticator) LogAccess(c *gin.Context) {
 	r := accessOf(c)
-	if r == nil || (!r.Keyed && r.Issuer == "" && wire.Reads(c.Request.Method)) {
+	if r == nil || r.unneeded || (!r.Keyed && r.Issuer == "" && wire.Reads(c.Request.Method)) {
 		return
 	}
 	hasRoom := a.settle(c, r)

@@ -4,6 +4,7 @@
 // session, and a person's program a token (session.go, cookies.go). A person acts for an issuer as
 // a member of its organisation (member.go). issuer.go admits requests that manage an issuer,
 // access.go decides which requests get a row in the access log, and payer.go has their senders pay.
+// run.go finds the run to which a request belongs.
 package auth
 
 import (
@@ -16,6 +17,7 @@ import (
 	"mirnode/internal/serving/moderation/budget"
 	"mirnode/internal/serving/peers"
 	"mirnode/internal/serving/rules/organisation"
+	"mirnode/internal/serving/rules/runs"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/services/audit"
 	"mirnode/internal/serving/services/hosted"
@@ -49,6 +51,7 @@ type Authenticator struct {
 	Peers   Peers
 
 	Organisations *organisation.Rules
+	Runs          *runs.Rules
 
 	Accounts       *accounts.Accounts // nil for a node without accounts
 	AccountsSealed bool               // there are accounts, and their master key is missing

@@ -6,20 +6,18 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
+	"mirnode/store"
 )
 
-const (
-	// unsignedPerSubmission is how many known, erased or invalid rows count as one submission.
-	unsignedPerSubmission = 50
-	// maxRunBytes bounds the name of a run.
-	maxRunBytes = 128
-)
+// unsignedPerSubmission is how many known, erased or invalid rows count as one submission.
+const unsignedPerSubmission = 50
 
 // sendEvents is POST /events and POST /v1/events: one event, or up to wire.MaxBatch. Each becomes a
 // claim of the issuer's domain, which is verified and stored like a submitted one.
@@ -54,25 +52,26 @@ func (a *API) sendEvents(c *gin.Context) error {
 		if c.FullPath() == hostedEvents {
 			body, ignored = fromHostedClient(body, arrived)
 		}
-		return a.answerEvents(c, sender, body, query, ignored)
+		return a.answerEvents(c, &caller, sender, body, query, ignored)
 	})
 }
 
 // answerEvents parses the events of a body, sends them, and answers in the form of the request.
 func (a *API) answerEvents(
-	c *gin.Context, sender *partner.Sender, body []byte, query *eventQuery, ignored []string,
+	c *gin.Context, caller *hosted.Caller, sender *partner.Sender, body []byte, query *eventQuery, ignored []string,
 ) error {
 	rows, form, err := readEvents(body, c.Request.Header.Get("Content-Type"), query)
 	if err != nil {
 		return err
 	}
 	request := partner.Request{
-		Rows: rows, List: form != oneEvent, Run: c.GetHeader(client.RunHeader), Receipts: query.receipts,
+		Rows: rows, List: form != oneEvent, Receipts: query.receipts,
 		Charge: func(fresh int) error { return a.chargeRows(c, fresh, len(rows)-fresh) },
 	}
-	if len(request.Run) > maxRunBytes {
-		return wire.BadRequest("use a random name, such as a UUID",
-			"the header %s is longer than %d bytes", client.RunHeader, maxRunBytes)
+	if sender.KeepsPrivate() {
+		if request.Run, err = a.Auth.JoinRun(c, caller, store.EventsRun, ownRun(form)); err != nil {
+			return err
+		}
 	}
 	if form == oneEvent {
 		return a.answerEvent(c, sender, request, ignored)
@@ -81,10 +80,26 @@ func (a *API) answerEvents(
 		return err
 	}
 	items, err := sender.Send(c.Request.Context(), request)
-	if err == nil {
-		a.writeResults(c, items, form != eventLines, query.receipts)
+	if err != nil {
+		return err
 	}
-	return err
+	row := auth.RowOf(c)
+	for i := range items {
+		if items[i].Err == nil && !items[i].Duplicate {
+			row.Count++
+		}
+	}
+	a.writeResults(c, items, form != eventLines, query.receipts)
+	return nil
+}
+
+// ownRun returns the run of a request that names none. A table is somebody's upload, and so a run of its own.
+// JSON comes from a program, which asks for a run if it wants one.
+func ownRun(form eventForm) string {
+	if form == eventTable {
+		return client.NewRunID()
+	}
+	return ""
 }
 
 func (a *API) answerEvent(c *gin.Context, sender *partner.Sender, request partner.Request, ignored []string) error {
@@ -107,19 +122,6 @@ func (a *API) chargeRows(c *gin.Context, signed, unsigned int) error {
 		return nil
 	}
 	return a.Wire.Charge(c, a.Limit.Submit, cost-1)
-}
-
-// listRuns is GET /issuers/{issuerId}/events/runs.
-func (a *API) listRuns(c *gin.Context, id string) (any, error) {
-	return a.Events.Runs(c.Request.Context(), id)
-}
-
-// undoRun is POST /issuers/{issuerId}/events/runs/{runId}/undo.
-func (a *API) undoRun(c *gin.Context, id string) (any, error) {
-	if err := a.Wire.NoBody(c); err != nil {
-		return nil, err
-	}
-	return a.Events.Undo(c.Request.Context(), id, c.Param("runId"))
 }
 
 // findEvents is GET /events: the claims of the issuer's domain, as GET /claims has them, and the

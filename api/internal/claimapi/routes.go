@@ -32,11 +32,6 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /events/:claimId", Pays: budget.RowOnly, Handle: a.showEvent, Budget: read},
 		{Pattern: "GET /issuers/:issuerId/events/key", Pays: budget.Protected, Budget: read, Deadline: work.Deadline,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, a.Auth.ShowWrite, a.showEventKeys)},
-		{Pattern: "GET /issuers/:issuerId/events/runs", Pays: budget.Protected, Budget: read, Deadline: work.Deadline,
-			Handle: own(http.StatusOK, hosted.ActionErase, a.Auth.ShowWrite, a.listRuns)},
-		{Pattern: "POST /issuers/:issuerId/events/runs/:runId/undo", Pays: budget.Protected, Budget: submit,
-			Deadline: work.BatchDeadline, Body: wire.MaxIssuerBody, Category: audit.Configuration,
-			Handle: own(http.StatusOK, hosted.ActionErase, write, a.undoRun)},
 	}, wire.Group(wire.Route{
 		Budget: submit, Deadline: work.BatchDeadline + work.BodyTime, Body: maxEventsBytes,
 	}, []wire.Route{

@@ -34,7 +34,7 @@ func (a *API) Describe() client.Node {
 			Submission:       a.describeSubmission(),
 			ProtocolVersions: []int{1}, ClockSkewSeconds: int(protocol.ClockSkew / time.Second),
 			CoreTypes: protocol.CoreTypes(),
-			Issuers:   describePolicy(a.Policy), PrivateFileNames: true,
+			Issuers:   describePolicy(a.Policy), PrivateFileNames: true, Runs: true,
 		},
 		Limits: client.Limits{
 			ClaimBytes: protocol.MaxClaimBytes, MetadataBytes: protocol.MaxMetadataBytes, Depth: protocol.MaxDepth,

@@ -50,13 +50,16 @@ const (
 )
 
 // PageSize parses the parameter limit.
-func PageSize(values ParameterValues) (int, error) {
+func PageSize(values ParameterValues) (int, error) { return PageSizeUpTo(values, MaxPage) }
+
+// PageSizeUpTo is [PageSize] for a list that has another largest page.
+func PageSizeUpTo(values ParameterValues, most int) (int, error) {
 	if !values.Has("limit") {
 		return DefaultPage, nil
 	}
 	limit, err := strconv.Atoi(values.Get("limit"))
-	if err != nil || limit < 1 || limit > MaxPage {
-		return 0, BadRequest("limit must be a number from 1 to "+strconv.Itoa(MaxPage), "limit is out of bounds")
+	if err != nil || limit < 1 || limit > most {
+		return 0, BadRequest("limit must be a number from 1 to "+strconv.Itoa(most), "limit is out of bounds")
 	}
 	return limit, nil
 }

@@ -16,6 +16,7 @@ var refusalStatuses = map[refusal.Kind]int{
 	refusal.Forbidden:       http.StatusForbidden,
 	refusal.Unconfirmed:     http.StatusForbidden,
 	refusal.NotFound:        http.StatusNotFound,
+	refusal.Conflict:        http.StatusConflict,
 	refusal.NotHeld:         http.StatusMisdirectedRequest,
 	refusal.Unprocessable:   http.StatusUnprocessableEntity,
 	refusal.TooMany:         http.StatusTooManyRequests,

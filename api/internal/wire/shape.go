@@ -192,3 +192,25 @@ func TakeObject(to *json.RawMessage) func(strictjson.Value, string) error {
 		return Needs(v, strictjson.Object, where)
 	}
 }
+
+// TakeEach accepts a list of 1 to most objects, and passes each to take.
+func TakeEach(most int, hint string, take func(strictjson.Value, string) error) func(strictjson.Value, string) error {
+	return func(list strictjson.Value, where string) error {
+		if err := Needs(list, strictjson.Array, where); err != nil {
+			return err
+		}
+		if list.Len() == 0 || list.Len() > most {
+			return BadRequest(hint, "%s has %d items, but must have 1 to %d", where, list.Len(), most)
+		}
+		for i := range list.Len() {
+			item := fmt.Sprintf("%s[%d]", where, i)
+			if err := Needs(list.Element(i), strictjson.Object, item); err != nil {
+				return err
+			}
+			if err := take(list.Element(i), item); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}

@@ -27,6 +27,7 @@ const (
 	Unauthenticated // there is no valid session or API key
 	PaymentRequired // the operator requires a plan
 	Unconfirmed     // the action needs a fresh confirmation of who is logged in
+	Conflict        // what the request names is not in a state that allows it
 )
 
 // Error is a decision against a request.

@@ -12,6 +12,10 @@ import (
 	"mirnode/internal/base/lazyregexp"
 )
 
+// Reason is the reason of the revocation with which a claim is replaced only in order to add its dateline.
+// Undoing the claim's run revokes such a successor too.
+const Reason = "Added the date of publication"
+
 const layout = "2 January 2006"
 
 var pattern = lazyregexp.New(`Published on (?P<day>\d\d? \pL+ \d{4})(?: in “.*?”\.)?`)

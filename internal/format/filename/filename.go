@@ -2,6 +2,36 @@
 // issuer's home, whereas a title is public.
 package filename
 
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"mirnode/internal/base/untrusted"
+	"mirnode/protocol"
+)
+
+// Clean returns a name as a home stores it. It replaces the characters that a name cannot contain with
+// underscores, and shortens a long name in the middle, which keeps the extension.
+func Clean(name string) string {
+	const most = protocol.MaxFilename
+	runes := []rune(strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == utf8.RuneError {
+			return '_'
+		}
+		return r
+	}, name))
+	if len(runes) > most {
+		end := most / 3
+		runes = slices.Concat(runes[:most-end-1], []rune("…"), runes[len(runes)-end:])
+	}
+	if name = string(runes); untrusted.ChangesDirection(name) { // it has joiners where no script needs them
+		return strings.NewReplacer("\u200c", "_", "\u200d", "_").Replace(name)
+	}
+	return name
+}
+
 // comparedLength is how many characters of a title and a name are compared. Programs that fill in
 // the title from a long name shorten it, at the end or in the middle, but keep at least this many.
 const comparedLength = 100

@@ -44,6 +44,10 @@ var echoes = []struct {
 	{"POST /issuers/*/events/key/rotate", "issuerId", segment(2)},
 	{"GET /issuers/*/events/runs", "issuerId", segment(2)},
 	{"POST /issuers/*/events/runs/*/undo", "runId", segment(5)},
+	{"GET /issuers/*/runs", "issuerId", segment(2)},
+	{"GET /issuers/*/runs/*", "runId", segment(4)},
+	{"POST /issuers/*/runs/*/undo", "runId", segment(4)},
+	{"* /issuers/*/sources", "issuerId", segment(2)},
 	{"POST /issuers/*/keys", "key.fingerprint", sentKey},
 	{"POST /issuers/*/keys/*/revoke", "key.fingerprint", segment(4)},
 	{"PATCH /issuers/*/signing-keys/*", "fingerprint", segment(4)},
@@ -259,7 +263,7 @@ func checkEdit(q *question, answer object) error {
 	}
 	for name, sent := range edit {
 		got := metadata[name]
-		isPrivate := name == "note" || name == "originalFilename"
+		isPrivate := name == "note" || name == "originalFilename" || name == "noContentCode"
 		if isPrivate {
 			got = answer[name]
 		}

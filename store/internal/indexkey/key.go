@@ -121,10 +121,12 @@ func (k Key) AppendTo(b []byte) []byte {
 
 // Parse reads a key of Bytes bytes.
 func Parse(b []byte) Key {
-	return Key{
-		IndexKey: binary.BigEndian.Uint64(b),
-		At:       Sort{high: binary.BigEndian.Uint64(b[8:]), low: binary.BigEndian.Uint64(b[16:])},
-	}
+	return Key{IndexKey: binary.BigEndian.Uint64(b), At: ParseSort(b[8:])}
+}
+
+// ParseSort reads the 16 bytes of a sort key.
+func ParseSort(b []byte) Sort {
+	return Sort{high: binary.BigEndian.Uint64(b), low: binary.BigEndian.Uint64(b[8:])}
 }
 
 // SameTime reports whether two sort keys have the same time.

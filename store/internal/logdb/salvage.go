@@ -21,9 +21,8 @@ import (
 )
 
 // flatBuckets contain no further buckets, and each of their values can be checked.
-var flatBuckets = [][]byte{
-	RecordsBucket, CodesBucket, DeclarationsBucket, TombstonesBucket, NotesBucket, FileNamesBucket, sparesBucket,
-}
+var flatBuckets = append(
+	[][]byte{RecordsBucket, CodesBucket, DeclarationsBucket, TombstonesBucket, sparesBucket}, teamBuckets...)
 
 // DamagedPages returns the damaged pages whose contents have a check of their own, and can be mended.
 // Any other damaged page, and a loop, is a *kv.CorruptError. A database has no pages.

@@ -44,7 +44,7 @@ func spaces(tx kv.Tx) (names [][]byte) {
 // Space is what can be read of a space of the state.
 type Space struct {
 	Name    string
-	outside bool // it is the bucket of notes, file names or tombstones, which have the form of a space
+	outside bool // it is the bucket of tombstones or one of teamBuckets, which have the form of a space
 	Values  map[string][]byte
 	Damaged bool // the file differs from Values
 	Lacking bool // some values could not be corrected
@@ -115,15 +115,15 @@ func (s *Space) add(key, stored []byte, sealed bool) {
 	s.Values[string(key)] = bytes.Clone(value)
 }
 
-// IsNotes reports whether this is the bucket of notes or that of file names. Nothing depends on their
-// values, so a start deletes one that it cannot correct.
-func (s *Space) IsNotes() bool {
-	return s.outside && (s.Name == string(NotesBucket) || s.Name == string(FileNamesBucket))
+// IsTeams reports whether this is a bucket with what only an issuer's team sees, such as its notes. No public
+// answer depends on their values, so a start deletes one that it cannot correct.
+func (s *Space) IsTeams() bool {
+	return s.outside && within([][]byte{[]byte(s.Name)}, 1, teamBuckets...)
 }
 
 // Err wraps ErrState if the space lacks a value that the node needs.
 func (s *Space) Err() error {
-	if !s.Lacking || s.IsNotes() || slices.Contains(renewedSpaces, s.Name) {
+	if !s.Lacking || s.IsTeams() || slices.Contains(renewedSpaces, s.Name) {
 		return nil
 	}
 	return fmt.Errorf("a part of the state %.40q in %s is damaged; %w", s.Name, Name, ErrState)
@@ -152,7 +152,7 @@ func (l *File) DamagedSpaces(tx kv.Tx) (damaged []Space, _ error) {
 			damaged = append(damaged, space)
 		}
 	}
-	for _, name := range [][]byte{TombstonesBucket, NotesBucket, FileNamesBucket} {
+	for _, name := range append([][]byte{TombstonesBucket}, teamBuckets...) {
 		if dbfile.Version(tx) >= sealedVersion && tx.Bucket(name) != nil && !allSealed(tx, name) {
 			damaged = append(damaged, readSpace(tx, Space{Name: string(name), outside: true}))
 		}

@@ -9,7 +9,7 @@
 //
 // A shelf is a keyed hash of an issuer's ID. Time and sequence are an [indexkey.Sort], so an issuer's
 // claims are in the order of every list of claims, newest first. The first private claim creates
-// the first three buckets, and the first run creates the last.
+// the first three buckets. Only releases before 1.0 write the last.
 //
 // An erased user has an Event whose second half is a fixed mark of the domain. Its value is that of an
 // erased event without a domain.

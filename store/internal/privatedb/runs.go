@@ -1,7 +1,6 @@
 package privatedb
 
 import (
-	"bytes"
 	"encoding/binary"
 	"iter"
 	"time"
@@ -11,46 +10,33 @@ import (
 
 var runsBucket = []byte("private runs")
 
-// RunID is a keyed hash of the name that a sender gave to a run.
-type RunID [markBytes]byte
-
-// Part is what one request has added to a run: the claims whose sequences are the Count from First on.
-// Its value is the run (16), Count (8), At (8) and UndoneAt (8), with times in milliseconds and 0 for none.
+// Part is what one request has added to a run before release 1.0: the claims whose sequences are the Count
+// from First on. Its value is the run (16), Count (8), At (8) and UndoneAt (8), with times in milliseconds and
+// 0 for none.
 type Part struct {
-	Run          RunID
+	Run          [markBytes]byte // a keyed hash of the name that the sender gave to the run
 	First, Count uint64
 	At, UndoneAt time.Time
 }
 
 const partKeyBytes, partBytes = shelfBytes + 8, markBytes + 8 + 2*timeBytes
 
-// PutPart writes a part of one of a shelf's runs, in place of any with the same first sequence.
-func PutPart(tx kv.Tx, shelf uint64, p Part) error {
-	bucket, err := tx.CreateBucket(runsBucket)
-	if err != nil {
-		return err
-	}
-	var undone int64
-	if !p.UndoneAt.IsZero() {
-		undone = p.UndoneAt.UnixMilli()
-	}
+// DeletePart deletes a part that [Parts] has yielded.
+func DeletePart(tx kv.Tx, shelf uint64, p Part) error {
 	order := binary.BigEndian
-	value := order.AppendUint64(p.Run[:], p.Count)
-	value = order.AppendUint64(value, uint64(p.At.UnixMilli()))
-	value = order.AppendUint64(value, uint64(undone))
-	return bucket.Put(order.AppendUint64(order.AppendUint64(nil, shelf), ^p.First), value)
+	return tx.Bucket(runsBucket).Delete(order.AppendUint64(order.AppendUint64(nil, shelf), ^p.First))
 }
 
-// Parts yields the parts of a shelf's runs, newest first.
-func Parts(tx kv.Tx, shelf uint64) iter.Seq[Part] {
-	return func(yield func(Part) bool) {
+// Parts yields all parts with their shelves: one shelf after another, and within each the newest first.
+func Parts(tx kv.Tx) iter.Seq2[uint64, Part] {
+	return func(yield func(uint64, Part) bool) {
 		bucket := tx.Bucket(runsBucket)
 		if bucket == nil {
 			return
 		}
-		prefix, cursor := binary.BigEndian.AppendUint64(nil, shelf), bucket.Cursor()
-		for k, v := kv.SeekWithin(cursor, prefix, shelfBytes); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
-			if len(k) == partKeyBytes && len(v) == partBytes && !yield(decodePart(k, v)) {
+		cursor := bucket.Cursor()
+		for k, v := cursor.First(); k != nil; k, v = cursor.Next() {
+			if len(k) == partKeyBytes && len(v) == partBytes && !yield(binary.BigEndian.Uint64(k), decodePart(k, v)) {
 				return
 			}
 		}
@@ -60,7 +46,7 @@ func Parts(tx kv.Tx, shelf uint64) iter.Seq[Part] {
 func decodePart(key, value []byte) Part {
 	number := func(index int) uint64 { return binary.BigEndian.Uint64(value[markBytes+8*index:]) }
 	p := Part{
-		Run: RunID(value), First: ^binary.BigEndian.Uint64(key[shelfBytes:]), Count: number(0),
+		Run: [markBytes]byte(value), First: ^binary.BigEndian.Uint64(key[shelfBytes:]), Count: number(0),
 		At: time.UnixMilli(int64(number(1))).UTC(),
 	}
 	if undone := number(2); undone != 0 {

@@ -85,8 +85,8 @@ func (s *scrub) state(context.Context) error {
 		if err := space.Err(); err != nil {
 			return err
 		}
-		if space.IsNotes() && space.Lacking {
-			s.harmless("an issuer's note or file name is damaged, and the next start deletes it")
+		if space.IsTeams() && space.Lacking {
+			s.harmless("a row of the issuers' %s is damaged, and the next start deletes it", space.Name)
 			continue
 		}
 		s.harmless("the state %q has damage that the next start repairs", space.Name)

@@ -40,7 +40,7 @@ func TestAPurgeErasesPrivateEvents(t *testing.T) {
 			must(t, err)
 			batch, shop.claims = append(batch, store.ClaimToAppend{Claim: claim}), append(shop.claims, claim)
 		}
-		_, err := s.AppendPrivate(ctx, shop.issuer, "", batch)
+		_, err := s.AppendPrivate(ctx, shop.issuer, nil, batch)
 		must(t, err)
 	}
 

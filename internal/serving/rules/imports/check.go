@@ -41,9 +41,10 @@ type Issuers interface {
 	Issuer(ctx context.Context, id string) (*issuers.State, error)
 }
 
-// Names finds an issuer's private name for a file, as package store does.
+// Names finds an issuer's private name for a file, and its choice of no codes, as package store does.
 type Names interface {
 	FileName(ctx context.Context, issuer string, artifact [32]byte) (string, error)
+	NoContentCode(ctx context.Context, issuer string, artifact [32]byte) (bool, error)
 }
 
 // Checker answers POST /assertions/check. It is safe for concurrent use.
@@ -99,6 +100,9 @@ func (c *Checker) Check(
 	}
 	if err == nil {
 		err = c.nameUntitled(ctx, caller.Issuer, s.Claimed)
+	}
+	if err == nil {
+		s.NoContentCode, err = c.Names.NoContentCode(ctx, caller.Issuer, file.Hash)
 	}
 	return s.FileStatus, err
 }

@@ -123,9 +123,9 @@ type Sender struct {
 	Plan Plan
 	// EventsOf is the issuer whose events the claims are, or "" for claims that were submitted.
 	EventsOf string
-	// Private makes new events private ones, and Run names the run that they belong to, if any.
+	// Private makes new events private ones, and Run is the run that they belong to, or nil.
 	Private bool
-	Run     string
+	Run     *store.RunRequest
 	// NoReceipts says that the sender wants no receipts, so none is built for a new public claim.
 	NoReceipts bool
 }

@@ -8,7 +8,8 @@ import (
 
 // PrivateStore keeps private claims: a *store.Store.
 type PrivateStore interface {
-	AppendPrivate(ctx context.Context, issuer, run string, claims []store.ClaimToAppend) ([]store.PrivateResult, error)
+	AppendPrivate(ctx context.Context, issuer string, run *store.RunRequest, claims []store.ClaimToAppend) (
+		[]store.PrivateResult, error)
 }
 
 // appendPrivate is the append for an issuer whose events are private.

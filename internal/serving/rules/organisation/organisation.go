@@ -171,6 +171,11 @@ func MayManage(caller *hosted.Caller, issuer string) error {
 	if !caller.Has(hosted.ScopeManage) {
 		return ErrOnlyMember
 	}
+	return MayActFor(caller, issuer)
+}
+
+// MayActFor refuses the API key of another issuer.
+func MayActFor(caller *hosted.Caller, issuer string) error {
 	if caller.Issuer != issuer {
 		return refusal.New(refusal.Forbidden,
 			"use a key of "+issuer+", or name your own issuer in the path: "+caller.Issuer,

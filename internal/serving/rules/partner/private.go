@@ -18,22 +18,3 @@ func (e *Events) ShowPrivate(ctx context.Context, issuer string, sigHash [32]byt
 	}
 	return e.Private.Show(ctx, private.Scope{Issuer: issuer}, sigHash)
 }
-
-// maxRuns bounds the runs that are listed.
-const maxRuns = 200
-
-// Runs returns an issuer's latest runs of private events.
-func (e *Events) Runs(ctx context.Context, issuer string) (*client.EventRuns, error) {
-	if e.Private == nil {
-		return nil, errNoPrivateEvents
-	}
-	return e.Private.Runs(ctx, issuer, maxRuns)
-}
-
-// Undo removes the events of one of an issuer's runs.
-func (e *Events) Undo(ctx context.Context, issuer, run string) (*client.UndoneEvents, error) {
-	if e.Private == nil {
-		return nil, errNoPrivateEvents
-	}
-	return e.Private.Undo(ctx, issuer, run)
-}

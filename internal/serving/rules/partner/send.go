@@ -1,14 +1,13 @@
 package partner
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"net/netip"
 
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/rules/intake"
+	"mirnode/internal/serving/rules/runs"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/trust/keyhistory"
@@ -51,6 +50,9 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 	return &Sender{events: e, issuer: issuer, from: from, signer: signer, secrets: secrets, key: key}, err
 }
 
+// KeepsPrivate reports whether the events will be private. Only such events can belong to a run.
+func (s *Sender) KeepsPrivate() bool { return s.from.Private }
+
 // Row is one event of a request, or the reason why it could not be read.
 type Row struct {
 	Event events.Event
@@ -62,8 +64,8 @@ type Request struct {
 	Rows []Row
 	// List is false for a single event, which is then the only row.
 	List bool
-	// Run is the name that the requests of one run share, or "". A list without one is a run of its own.
-	Run string
+	// Run is the run that new private events belong to, or nil.
+	Run *store.RunRequest
 	// Receipts asks for the receipts of known events. New events always have theirs.
 	Receipts bool
 	// Charge counts the rows of a list that have to be signed, or returns why none may be.
@@ -95,7 +97,7 @@ func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 	}
 	s.accept(ctx, r, items)
 	for i := range items {
-		items[i].Err = s.signer.Explain(items[i].Err, s.key)
+		items[i].Err = runs.Explain(s.signer.Explain(items[i].Err, s.key))
 	}
 	return items, nil
 }
@@ -142,7 +144,6 @@ func (s *Sender) accept(ctx context.Context, r Request, items []intake.Item) {
 	from.Run = r.Run
 	switch {
 	case r.List:
-		from.Run = cmp.Or(r.Run, rand.Text())
 		s.events.Intake.AcceptBatch(ctx, from, items)
 	case items[0].Claim != nil:
 		item, _ := s.events.Intake.Accept(ctx, from, items[0].Claim) // the item has the error

@@ -27,11 +27,17 @@ type Organisations interface {
 	ReleaseAll(ctx context.Context, organisation string) error
 }
 
+// SavedRules removes the rules that an account has saved for its sources: a *store.Store.
+type SavedRules interface {
+	ForgetRulesOf(ctx context.Context, maker string) error
+}
+
 // Data is what the node holds about people. It is safe for concurrent use.
 type Data struct {
 	Accounts      *accounts.Accounts
 	Sharing       *sharing.Exchange
 	Organisations Organisations
+	SavedRules    SavedRules
 	Audit         *audit.Log      // nil: the node keeps no access log
 	Private       *private.Events // nil: the node keeps no private events
 }
@@ -127,8 +133,9 @@ func (d *Data) Remove(ctx context.Context, name string) (id string, err error) {
 }
 
 func (d *Data) forget(ctx context.Context, account string) error {
+	err := d.SavedRules.ForgetRulesOf(ctx, account)
 	if d.Audit == nil {
-		return nil
+		return err
 	}
-	return d.Audit.Forget(ctx, account)
+	return errors.Join(err, d.Audit.Forget(ctx, account))
 }

@@ -41,7 +41,7 @@ func TestCountingDoesNotPassOnPrivateSubjects(t *testing.T) {
 		must(err)
 		return claim
 	}
-	_, err = s.AppendPrivate(t.Context(), "shop", "", []store.ClaimToAppend{{Claim: claimOf("shop.example")}})
+	_, err = s.AppendPrivate(t.Context(), "shop", nil, []store.ClaimToAppend{{Claim: claimOf("shop.example")}})
 	must(err)
 	_, err = s.AppendClaim(t.Context(), claimOf("stranger.example"), store.Provenance{})
 	must(err)

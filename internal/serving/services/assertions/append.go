@@ -20,7 +20,7 @@ import (
 // issuer's record may be released. The store always answers, after the time that its queue and the
 // disk take. It also checks itself that the preconditions of each record still hold.
 func (s *Service) append(
-	ctx context.Context, issuerID string, id [32]byte, kept private, records ...protocol.Record,
+	ctx context.Context, issuerID string, id [32]byte, kept sentPrivately, records ...protocol.Record,
 ) (*Written, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -36,10 +36,7 @@ func (s *Service) append(
 		if err := s.verify(ctx, issuerID, record); err != nil {
 			return nil, err
 		}
-		batch[i].Record = record
-		if of, ok := record.(*protocol.Assertion); ok && kept.fileName != "" {
-			batch[i].FileName = &store.FileName{Issuer: issuerID, Artifact: of.Payload.Artifact, Name: kept.fileName}
-		}
+		batch[i] = store.RecordToAppend{Record: record, Private: kept.beside}
 	}
 	if kept.note != "" {
 		if err := s.store.PutNote(ctx, id, kept.note); err != nil {

@@ -121,7 +121,7 @@ func (s *Service) attach(
 		return nil, invalid("supersede the assertion, and add the code to its successor",
 			"the assertion already has %d %ss", len(held), a.noun())
 	}
-	return s.append(ctx, issuer.ID, id, private{}, record)
+	return s.append(ctx, issuer.ID, id, sentPrivately{}, record)
 }
 
 // DetailRule returns the rule for the detail codes and the attachments in other nodes' logs. Only the

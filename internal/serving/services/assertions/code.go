@@ -56,7 +56,7 @@ func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte
 			"the issuer's existing code of %s is not older, so it stays in force",
 			before.Time.Format(time.RFC3339Nano))
 	}
-	return s.append(ctx, issuer.ID, id, private{}, record)
+	return s.append(ctx, issuer.ID, id, sentPrivately{}, record)
 }
 
 var errNotActive = invalid("name an active assertion about the file that the code was made of",

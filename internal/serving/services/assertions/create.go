@@ -20,6 +20,10 @@ type Submission struct {
 	Signed
 	Metadata protocol.AssertionMetadata // unsigned, and public except for the file's name
 	Note     string                     // at most MaxNote characters, only for the issuer's own team
+	// NoContentCode marks the file as one for which the issuer publishes no codes. Only its team sees that.
+	NoContentCode bool
+	// Run is the run that a new assertion joins, or nil. Create then has the errors of store.CheckRun too.
+	Run *store.RunRequest
 }
 
 // Written is the result of a write.
@@ -39,7 +43,7 @@ type Written struct {
 type draft struct {
 	Submission // its metadata are public
 	payload    *protocol.AssertionPayload
-	private    private
+	private    sentPrivately
 }
 
 func readSubmission(in Submission) (*draft, error) {
@@ -64,7 +68,9 @@ func readSubmission(in Submission) (*draft, error) {
 		return nil, invalid("sign the payload with one of the issuer's keys, and send the signature in base64",
 			"signature is missing")
 	}
-	kept := private{note: in.Note, fileName: takeName(&in.Metadata)}
+	kept := sentPrivately{note: in.Note, beside: store.Private{
+		FileName: takeName(&in.Metadata), NoContentCode: in.NoContentCode, Run: in.Run,
+	}}
 	return &draft{in, payload, kept}, checkNote(in.Note)
 }
 

@@ -12,8 +12,8 @@ import (
 // note can be changed without limit.
 const MaxEdits = 100
 
-// Edit changes an assertion's unsigned metadata, its note and the name of its file. The changed
-// metadata become a record that this node signs; the note and the name are stored here only. Nothing is
+// Edit changes an assertion's unsigned metadata and the values that only its team sees. The changed
+// metadata become a record that this node signs; the private values are stored here only. Nothing is
 // written if nothing changes. A revoked assertion can be edited too. Errors are those of Create.
 func (s *Service) Edit(ctx context.Context, caller hosted.Caller, id [32]byte, patch Patch) (*Written, error) {
 	if err := checkNote(patch.Note.Value); err != nil {
@@ -48,7 +48,7 @@ func (s *Service) Edit(ctx context.Context, caller hosted.Caller, id [32]byte, p
 	if edit == nil {
 		return &Written{State: *state}, nil
 	}
-	return s.append(ctx, caller.Issuer, id, private{}, edit)
+	return s.append(ctx, caller.Issuer, id, sentPrivately{}, edit)
 }
 
 // checkContextUnsigned refuses an unsigned context if the payload has a signed one: readers only

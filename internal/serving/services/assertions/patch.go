@@ -30,11 +30,12 @@ type Patch struct {
 	DisplayName, OriginalFilename, ArtifactMimeType, Context, Note Change[string]
 	ArtifactByteSize                                               Change[*uint64]
 	Tags                                                           Change[[]string]
+	NoContentCode                                                  Change[bool]
 }
 
 // patchMembers are the members of an edit.
 var patchMembers = []string{"displayName", "originalFilename", "artifactMimeType", "artifactByteSize", "tags",
-	"context", "note"}
+	"context", "note", "noContentCode"}
 
 // ParsePatch parses an edit: an object of the members that change, where null removes one. Edit
 // checks the values. The error is a refusal.
@@ -82,6 +83,11 @@ func (p *Patch) take(m *strictjson.Member) error {
 			return invalid("", "%s is %v instead of a string of valid UTF-8, or null", m.Name.Text, m.Value.Kind())
 		}
 		*text = Change[string]{true, m.Value.Text()}
+	case m.Name.Text == "noContentCode":
+		if m.Value.Kind() != strictjson.Bool && !null {
+			return invalid("", "noContentCode is %v instead of true or false", m.Value.Kind())
+		}
+		p.NoContentCode = Change[bool]{true, m.Value.Literal() == "true"}
 	case m.Name.Text == "tags":
 		return p.takeTags(m.Value, null)
 	default:

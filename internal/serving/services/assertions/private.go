@@ -10,12 +10,19 @@ import (
 	"mirnode/store"
 )
 
-// This file has what only an issuer's team sees: the note on an assertion, and the name of its file.
+// This file has what only an issuer's team sees: the note on an assertion, the name of its file, and
+// the choice to publish no codes for that file.
 
 // private has the values of an assertion that stay at its home. An absent one is "".
 type private struct {
 	note     string
 	fileName string
+}
+
+// sentPrivately has the values that come with a new assertion, and stay at its home.
+type sentPrivately struct {
+	note   string
+	beside store.Private
 }
 
 // takeName removes a file's name from metadata that will be public, and returns it. It also removes
@@ -56,10 +63,15 @@ func (p private) appendTo(b []byte) []byte {
 	return append(b, '}')
 }
 
-// editPrivate stores the note and the name of an edit, if it has them.
+// editPrivate stores the private values of an edit, if it has any.
 func (s *Service) editPrivate(ctx context.Context, state *store.AssertionState, issuerID string, patch *Patch) error {
 	if patch.Note.Set {
 		if err := s.store.PutNote(ctx, state.IDHash, patch.Note.Value); err != nil {
+			return err
+		}
+	}
+	if patch.NoContentCode.Set {
+		if err := s.store.PutNoContentCode(ctx, issuerID, state.Artifact, patch.NoContentCode.Value); err != nil {
 			return err
 		}
 	}

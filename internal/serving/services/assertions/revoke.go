@@ -52,7 +52,7 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 	if err != nil {
 		return nil, err
 	}
-	return s.append(ctx, issuer.ID, id, private{}, ending)
+	return s.append(ctx, issuer.ID, id, sentPrivately{}, ending)
 }
 
 // readRevocation parses a revocation, and checks that it is for this assertion and this call.

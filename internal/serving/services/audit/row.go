@@ -60,6 +60,9 @@ type Row struct {
 	Subject string // that was asked about
 	Answer  string // the kind of answer about it
 
+	Run   string // the ID of the run that the request belongs to, or is about
+	Count int    // the writes or events that a batch or a list has stored, or that an undo has undone
+
 	time    time.Time
 	omitted uint64 // the row stands for so many that were not written
 }
@@ -99,7 +102,10 @@ func (r *Row) appendJSON(b []byte, sequence uint64, node, client string) []byte 
 	b = appendObject(b, "organization", "id", r.Organisation) //nolint:misspell // ECS's name
 	b = appendObject(b, "user", "id", r.Account, "name", operator)
 	b = appendObject(b, "mir", "issuer", r.Issuer, "name", r.Name, "domain", r.Domain, "key", r.Key, "peer", r.Peer,
-		"client", client, "target", r.Target, "subject", r.Subject, "answer", r.Answer)
+		"client", client, "target", r.Target, "subject", r.Subject, "answer", r.Answer, "run", r.Run)
+	if r.Count > 0 { // only an issuer's request has one, so the object is there
+		b = append(strconv.AppendInt(append(b[:len(b)-1], `,"count":`...), int64(r.Count), 10), '}')
+	}
 	return append(b, '}')
 }
 

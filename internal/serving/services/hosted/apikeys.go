@@ -66,7 +66,20 @@ type Caller struct {
 	// issuers.
 	IssuerOnly bool
 
-	moves int // see storedKey.Moves
+	moves    int    // see storedKey.Moves
+	firstKey string // see storedKey.First
+}
+
+// IsKeyID reports whether an ID is that of an API key, and not that of a session or an account.
+func IsKeyID(id string) bool { return strings.HasPrefix(id, keyIDPrefix) }
+
+// Maker returns who has made what the caller stores: the ID of a person's account, or that of an API key.
+// A key that has replaced another is the same maker as that one.
+func (c Caller) Maker() string {
+	if IsKeyID(c.KeyID) {
+		return cmp.Or(c.firstKey, c.KeyID)
+	}
+	return c.Account
 }
 
 // Has reports whether the key has the scope.
@@ -77,7 +90,7 @@ func (c Caller) Need(s Scope) error {
 	if c.Has(s) {
 		return nil
 	}
-	if !strings.HasPrefix(c.KeyID, keyIDPrefix) { // a session of a person
+	if !IsKeyID(c.KeyID) { // a session of a person
 		return refusal.New(refusal.Forbidden, "ask an admin or an owner",
 			"your role in the organisation does not allow this")
 	}
@@ -102,6 +115,7 @@ type APIKey struct {
 	// "" for keys of the operator, and for those that an earlier version stored.
 	CreatedBy  string `json:"createdBy,omitzero"`
 	IssuerOnly bool   `json:"issuerOnly,omitzero"` // see [Caller]
+	Maker      string `json:"-"`                   // see [Caller.Maker]
 }
 
 // activeKey is an API key in memory. Only lastUse and lastReport change.
@@ -168,6 +182,7 @@ func (h *Issuers) Authenticate(key string) (Caller, error) {
 	caller.KeyID, caller.Scopes, caller.Account = active.ID, active.Scopes, active.CreatedBy
 	caller.IssuerOnly = active.predates(caller.Organisation, caller.moves)
 	caller.moves = active.Moves
+	caller.firstKey = active.First
 	return caller, nil
 }
 
@@ -230,7 +245,7 @@ func (h *Issuers) describeKey(d *document, k *storedKey) APIKey {
 	return APIKey{
 		ID: k.ID, Label: untrusted.Name(k.Label), Scopes: slices.Clone(k.Scopes), Created: k.Created,
 		Expires: k.Expires, LastUsed: h.lastUsed(k), ReplacedBy: k.ReplacedBy, CreatedBy: k.CreatedBy,
-		IssuerOnly: k.predates(d.Organisation, d.Moves),
+		IssuerOnly: k.predates(d.Organisation, d.Moves), Maker: k.maker(),
 	}
 }
 
@@ -403,6 +418,7 @@ func (h *Issuers) RotateAPIKey(
 		return "", APIKey{}, err
 	}
 	fresh.Moves = min(fresh.Moves, old.Moves) // whoever held the old key will be given the new one
+	fresh.First = old.maker()
 	ending := old
 	ending.ReplacedBy, ending.LastUsed = fresh.ID, h.lastUsed(&old)
 	if end := now.Add(overlap); old.Expires.IsZero() || end.Before(old.Expires) {

@@ -3,7 +3,6 @@ package hosted
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
@@ -33,7 +32,7 @@ func attribute(ctx context.Context, key *storedKey, d *document) error {
 		key.Moves = d.Moves
 		return nil
 	}
-	if strings.HasPrefix(caller.KeyID, keyIDPrefix) &&
+	if IsKeyID(caller.KeyID) &&
 		!slices.ContainsFunc(d.APIKeys, func(k storedKey) bool { return k.ID == caller.KeyID }) {
 		return refusal.New(refusal.Unauthenticated, "use another API key of the issuer",
 			"the API key %s was revoked or replaced during this request", caller.KeyID)

@@ -1,6 +1,7 @@
 package hosted
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -61,6 +62,21 @@ type storedKey struct {
 	// the document's Moves when the key was created, or the lower Moves of the key that it came
 	// from
 	Moves int `json:"moves,omitempty"`
+	// the ID of the first in the line of keys that this one has replaced; "" if it has replaced none
+	First string `json:"first,omitempty"`
+}
+
+// maker returns the ID that the key shares with those that it has replaced.
+func (k *storedKey) maker() string { return cmp.Or(k.First, k.ID) }
+
+// restoreLines fills in First where an earlier version has rotated a key, and the old one is still listed.
+// The keys are in the order of their creation.
+func (d *document) restoreLines() {
+	for _, old := range d.APIKeys {
+		if i := slices.IndexFunc(d.APIKeys, func(k storedKey) bool { return k.ID == old.ReplacedBy }); i >= 0 {
+			d.APIKeys[i].First = cmp.Or(d.APIKeys[i].First, old.maker())
+		}
+	}
 }
 
 func (k *storedKey) hasExpired(now time.Time) bool {
@@ -113,6 +129,7 @@ func parseDocument(value []byte) (*document, error) {
 			d.Version, documentVersion)
 	}
 	d.restoreCreator()
+	d.restoreLines()
 	d.Pending = d.Pending[max(0, len(d.Pending)-1):] // earlier versions kept the abandoned domains too
 	return d, nil
 }
