@@ -307,6 +307,7 @@ func testCrashes(t *testing.T, n *newsroom) {
 	n.run(0, countReceipts, "receipts: 121, files: 2.")
 	n.run(0, fmt.Sprintf(`gzip -dc .mir/receipts/*.gz | grep "$(mir hash in/000.txt | cut -c1-64)" | MIR_WELL_KNOWN_PORT=%d mir assertion verify -`,
 		n.cluster.State().WellKnownPort), "ACCEPT")
+	verifyWholeRuns(t, n)
 
 	// The second run now looks as if it was killed while it saved receipts, with an assertion that never arrived.
 	n.run(0, `run=$(ls .mir/runs | sed -n '2s/.txt//p'); file=.mir/receipts/$run.jsonl.gz

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -34,6 +33,9 @@ func newVerifyCommand() *cobra.Command {
 			"an ID, the answer is fetched from a node first, which need not be trusted. FILE may also be a saved\n" +
 			"proof (`mir proof`): each record in it is verified, and its script is not run. The issuer's domain is\n" +
 			"then asked whether it vouches for the keys that signed the assertion and its revocation.\n\n" +
+			"FILE may also be a run's file of receipts, .mir/receipts/NAME.jsonl.gz, or its unpacked lines. Every\n" +
+			"receipt is then verified, and those that fail are named. With --json, each gets one line. The exit\n" +
+			"code is 1 if any receipt is invalid, or if the file is empty or cut off.\n\n" +
 			"The log must belong to the expected network. That is the network of a verifier key, of --network, or\n" +
 			"of the node that is asked (through --node or MIR_NODE, or to fetch an ID). The default is\n" +
 			"production. Unless --key is given, that node is also asked for the issuer's newest record: the key\n" +
@@ -45,6 +47,7 @@ func newVerifyCommand() *cobra.Command {
 			"unchecked. 2: FILE is a claim, which `mir lookup` checks.",
 		Example: "  mir assertion verify .mir/receipts/assertion_5d2c….json --key " +
 			"node1.example.com+a2c00981+Ae/t0PkF…\n" +
+			"  mir assertion verify .mir/receipts/NAME.jsonl.gz\n" +
 			"  mir assertion verify assertion_5d2c… --file photo.jpg",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -53,10 +56,16 @@ func newVerifyCommand() *cobra.Command {
 				return err
 			}
 			defer keys.Close()
-			answer, err := answerToVerify(cmd, args[0])
+			in, err := openToVerify(cmd, args[0])
 			if err != nil {
 				return err
 			}
+			defer in.Close() //nolint:errcheck // it was only read
+			input, err := readToVerify(args[0], in)
+			if err != nil {
+				return err
+			}
+			answer := input.answer
 			found := document.Identify(answer)
 			if found.Claim != "" || found.Kind == document.Several {
 				return cli.WithHint(cli.InputName(args[0])+" has a claim, and is not an answer about an assertion",
@@ -69,6 +78,13 @@ func newVerifyCommand() *cobra.Command {
 			options, err := proofOptions(cmd, keys, node)
 			if err != nil {
 				return err
+			}
+			if input.list != nil {
+				if about != "" && len(answer) > 0 {
+					return cli.WithHint("--file is for a single receipt, but "+cli.InputName(args[0])+" is a list",
+						"Leave out --file to verify the whole list, or give the ID of one assertion.")
+				}
+				return verifyList(cmd, args[0], input.list, options)
 			}
 			var hash string
 			if about != "" {
@@ -107,32 +123,6 @@ func newVerifyCommand() *cobra.Command {
 	cli.AddDiscoveryFlags(cmd)
 	cmd.Flags().StringVar(&about, "file", "", "also check that the assertion is about this file")
 	return cmd
-}
-
-// answerToVerify reads a saved answer, or fetches the one of an ID.
-func answerToVerify(cmd *cobra.Command, name string) ([]byte, error) {
-	if id, err := assertionArgument(name); err == nil {
-		node, err := cli.NewReader(cmd)
-		if err != nil {
-			return nil, err
-		}
-		proven, _, err := askAssertion(node, id)
-		if err != nil {
-			cli.WarnIfRefused(cmd, node, err)
-			return nil, err
-		}
-		cli.WarnOfCoverage(cmd, node)
-		return proven.Raw, nil
-	}
-	data, err := cli.ReadText(cmd, name, proof.MaxSavedBytes)
-	if !errors.Is(err, fs.ErrNotExist) {
-		return data, err
-	}
-	hint := "Name a receipt in .mir/receipts, or give an ID, which is assertion_ followed by 64 hex digits."
-	if record, found := sharelink.ParseRecord(name); found && record.IsClaim() {
-		hint = "To check the claim, run: mir lookup " + cli.ShellQuote(name)
-	}
-	return nil, cli.WithHint(fmt.Sprintf("%q is neither a file nor an assertion ID", name), hint)
 }
 
 // assertionReport is the result of verifying an assertion.

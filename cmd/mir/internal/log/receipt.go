@@ -61,8 +61,13 @@ func newReceiptVerifyCommand() *cobra.Command {
 				return err
 			}
 			defer in.Close() //nolint:errcheck // a file that was only read
-			text := bufio.NewReaderSize(textfile.NewReader(in), maxReceiptInput)
+			content, isPacked := cli.Unpack(in)
+			text := bufio.NewReaderSize(textfile.NewReader(content), maxReceiptInput)
 			start, _ := text.Peek(maxReceiptInput) // reading it again reports what is wrong with it
+			if first, _, _ := bytes.Cut(start, []byte("\n")); (isPacked || cli.IsList(start)) && isOfAssertion(first) {
+				return cli.WithHint(cli.InputName(name)+" has the receipts of assertions, not of claims",
+					"To verify them, run: mir assertion verify "+cli.ShellQuote(name))
+			}
 			if cli.IsList(start) || (mayBeAnswers(start) && holdsList(claim)) {
 				return verifyReceipts(cmd, keys, text, name, claim)
 			}
@@ -90,6 +95,12 @@ func newReceiptVerifyCommand() *cobra.Command {
 	keysource.AddPolicyFlag(cmd)
 	cli.AddOwnMirrorFlag(cmd)
 	return cmd
+}
+
+// isOfAssertion reports whether some JSON is the receipt of an assertion.
+func isOfAssertion(data []byte) bool {
+	var answer struct{ Receipt, Assertion, Proof json.RawMessage }
+	return json.Unmarshal(data, &answer) == nil && answer.Receipt == nil && answer.Assertion != nil && answer.Proof != nil
 }
 
 // mayBeAnswers reports whether an input could be a list of answers that ends before its second one.
@@ -230,12 +241,10 @@ func receiptText(data []byte) ([]byte, error) {
 		return translog.ReceiptText(data), nil
 	}
 	var answer struct {
-		Receipt   string          `json:"receipt"`
-		Assertion json.RawMessage `json:"assertion"`
-		Proof     json.RawMessage `json:"proof"`
-		Error     string          `json:"error"`
-		Hint      string          `json:"hint"`
-		Status    int             `json:"status"`
+		Receipt string `json:"receipt"`
+		Error   string `json:"error"`
+		Hint    string `json:"hint"`
+		Status  int    `json:"status"`
 	}
 	err := json.Unmarshal(data, &answer)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok && syntax.Offset >= int64(len(data)) {
@@ -244,7 +253,7 @@ func receiptText(data []byte) ([]byte, error) {
 				"harmless, and returns the receipt.",
 		}
 	}
-	if answer.Receipt == "" && answer.Assertion != nil && answer.Proof != nil {
+	if answer.Receipt == "" && isOfAssertion(data) {
 		return nil, &cli.Rejection{
 			Fault: "form", Message: "this is the receipt of an assertion, not of a claim",
 			Hint: "Verify it with: mir assertion verify FILE",
