@@ -206,7 +206,7 @@ func testTheHomeDoesNotSpeakForTheDomain(t *testing.T) {
 	_, _ = operator.try("assertion", "revoke", denial) // exits with 1 if the assertion stays active
 	news.readersSee("fake", denied, "so the statement still stands")
 
-	operator.mir("issuer", "key", "revoke", key, "--compromised-at", before)
+	operator.mir("issuer", "key", "revoke", key, "--compromised-at", before, "--yes")
 	operator.assert("ISSUED_BY", "fake")
 	w.awaitAssertions(hashOfText("fake"), 2)
 	news.readersSee("fake", denied, "The report may come from news.test or from its home server")

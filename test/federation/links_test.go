@@ -125,7 +125,7 @@ func testANodeRebootsWhileItsOnlyPeerIsAway(t *testing.T) {
 	earlier, err := os.ReadFile(w.Node(0).LogFile)
 	w.Must(err)
 	w.Must(w.Start(t.Context(), 0))
-	d.says(0, true, "permanently revoked", "key", "revoke", "old.example", "--key", "old.pem")
+	d.says(0, true, "permanently revoked", "key", "revoke", "old.example", "--key", "old.pem", "--yes")
 	output, err := os.ReadFile(w.Node(0).LogFile)
 	w.Must(err)
 	if lines := strings.TrimPrefix(string(output), string(earlier)); strings.Contains(lines, "start-alone") {

@@ -60,7 +60,8 @@ func testTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
 		"domain", "check", "herald.test")
 
 	report := e.followAlert(`(?s)still published on your website.*1 claim and 0 assertions.*transaction.disputed`)
-	e.do("(?s)still publishes this key.*cannot withdraw it.*does not count yet", report...)
+	e.says(0, false, "(?s)still publishes this key.*cannot withdraw it.*not sent.*--yes", report...)
+	e.do("does not count yet", append(report, "--yes")...)
 	e.dns("unpublish", "herald.test", "--key", "stray.pem")
 	for node := range 2 {
 		e.says(node, true, "The report counts", "domain", "check", "herald.test")
@@ -321,4 +322,13 @@ func testRevokingAStrangeKeyLeavesVouchingToTheOwner(t *testing.T) {
 	added := operator.do(`[0-9a-f]{64}`, "issuer", "new", "--issuer", e.issuer, "--api-key-file", e.dir+"/api.key")
 	e.do(`(?s)cannot tell that the key was yours.*has declared the theft.*mir issuer key vouch `+added,
 		"issuer", "key", "revoke", added, "--compromised-at", time.Now().UTC().Format(time.RFC3339))
+
+	// The notice about a colleague's published key needs a yes, but the issuer's revocation does not wait for it.
+	colleague := &editor{desk: desk{e.world, t.TempDir()}}
+	added = colleague.do(`[0-9a-f]{64}`, "issuer", "new", "--issuer", e.issuer, "--api-key-file", e.dir+"/api.key")
+	e.dns("publish", "herald.test", "--key", colleague.dir+"/"+firstKey)
+	e.letKeysAge()
+	revoke := []string{"issuer", "key", "revoke", added, "--compromised-at", time.Now().UTC().Format(time.RFC3339)}
+	e.says(0, false, `(?s)still publishes this key.*The key is revoked.*report was not sent.*--yes`, revoke...)
+	e.do("has declared the theft", append(revoke, "--yes")...)
 }

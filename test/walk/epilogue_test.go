@@ -191,7 +191,7 @@ func (p *person) planReplacement(old *key) (introduce, retire []chore) {
 				p.command("key link %s --previous %s --key %s --node %s", domain, old.file, next.file, node),
 				do(func() { p.publish(domain, next) }))
 			retire = append(retire,
-				p.command("key revoke %s --key %s --node %s", domain, old.file, node),
+				p.command("key revoke %s --key %s --node %s --yes", domain, old.file, node),
 				do(func() { p.remove(domain, old) }))
 		}
 	}

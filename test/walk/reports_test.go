@@ -36,7 +36,7 @@ type notice struct {
 // send runs `mir key compromised`.
 func (p *person) send(n notice, m *member, since time.Time) chore {
 	p.notices = append(p.notices, n)
-	return p.command("key compromised %s --stolen %s --since %s --key %s --node %s",
+	return p.command("key compromised %s --stolen %s --since %s --key %s --node %s --yes",
 		n.domain, n.key.fingerprint, timestamp(since), n.signer.file, m.url)
 }
 
@@ -132,7 +132,7 @@ func backdateTheft(p *person, m *member, _ []string) error {
 	old, next := p.changeKey()
 	since := time.Now().Add(time.Second)
 	old.noteEnd()
-	backdate := p.command("issuer key revoke %s --compromised-at %s --key %s --node %s",
+	backdate := p.command("issuer key revoke %s --compromised-at %s --key %s --node %s --yes",
 		old.fingerprint, timestamp(longAgo), colleague.file, m.url)
 	tried := false
 	backdateUnlessLogged := func() error {

@@ -133,7 +133,7 @@ func (p *person) link(m *member, old, next *key) chore {
 func (p *person) revokeDomainKey(m *member, k *key) chore {
 	return func() error {
 		k.noteEnd()
-		_, err := p.run("key revoke %s --key %s --node %s", p.domain, k.file, m.url)
+		_, err := p.run("key revoke %s --key %s --node %s --yes", p.domain, k.file, m.url)
 		for _, c := range p.claims {
 			if err == nil && c.domain == p.domain && c.erasureDue.After(time.Now()) {
 				c.erased = false

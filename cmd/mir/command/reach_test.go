@@ -115,7 +115,7 @@ var tour = []step{
 	{line: "key rotate $DOMAIN --key first.pem --out next.pem"},
 	{line: "key compromised $DOMAIN --stolen domain.pem --since 2030-01-01 --key first.pem"},
 	{line: "key revoke $DOMAIN --key domain.pem"},
-	{line: "key submit revocation.json"},
+	{line: "key submit revocation.json --yes"},
 }
 
 func TestTheTourHasEveryCommandThatAsksANode(t *testing.T) {
@@ -261,7 +261,7 @@ func TestWhenACommandWaitsAndWhereAKeyGoes(t *testing.T) {
 		}
 		// The node has answered the command's first request, so the second is repeated without --retry-for.
 		dropPosts := trouble{drop: true, method: http.MethodPost}
-		d.expect(dropPosts, "key revoke $DOMAIN --key domain.pem --node $PROXY", 0, "trying again")
+		d.expect(dropPosts, "key revoke $DOMAIN --key domain.pem --yes --node $PROXY", 0, "trying again")
 
 		d.expect(noTrouble, "events list --api-key-file api.key --node http://$NODE:1", 3, "unencrypted")
 		d.env = append(d.env, "MIR_API_KEY=mir_dev_secret", "MIR_NODE="+d.values["NODE"])

@@ -45,7 +45,7 @@ func TestARevocationShowsTheNodesVerdictFirst(t *testing.T) {
 			fmt.Fprintf(w, `{"recordHash":"00","body":%q}`, body)
 		}))
 		t.Cleanup(node.Close)
-		got := runCommand(t, "key revoke shop.test --key key.pem --network development --node "+node.URL)
+		got := runCommand(t, "key revoke shop.test --key key.pem --network development --yes --node "+node.URL)
 		if !regexp.MustCompile(`(?s)` + want + `.*permanently revoked`).MatchString(got) {
 			t.Errorf("with the facts %s, the command prints %q, want %q first", facts, got, want)
 		}

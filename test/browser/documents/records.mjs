@@ -111,7 +111,7 @@ mir("key", "compromised", "robbed.test", "--stolen", "robbed.test.pem", "--key",
 publish("blocked.test");
 mir("admin", "block", "blocked.test", "--reason", "Invented orders");
 export const ofRevokedKey = await submit(sign("blocked.test"), otherNode);
-mir("key", "revoke", "blocked.test", "--key", "blocked.test.pem", "--node", otherNode);
+mir("key", "revoke", "blocked.test", "--key", "blocked.test.pem", "--node", otherNode, "--yes");
 
 /** Returns a function that runs a command as a new issuer, and returns the ID of its assertion. */
 function issuer(domain, flags) {

@@ -23,7 +23,8 @@ test("the owner chooses the date of a theft, and corrects it", async (t) => {
   await see(page, "The content code is published too");
   const member = await hire(t, owner, "member@almanac.example");
   const published = lookUp(fake)[0].keyFingerprint;
-  await eventually(() => withBackup(member, "issuer", "key", "revoke", published, "--compromised-at", "2020-01-01"));
+  const revoke = ["issuer", "key", "revoke", published, "--compromised-at", "2020-01-01", "--yes"];
+  await eventually(() => withBackup(member, ...revoke));
   await steps.follow(page, "I lost a device");
   await steps.reloadUntil(page, "A fake of almanac.jpg");
   await steps.replaceKey(page, owner.domain, "portal-false-date");

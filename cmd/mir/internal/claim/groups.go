@@ -11,11 +11,11 @@ import (
 )
 
 // showGroups shows a person the columns that divide a table's events into groups, before any event is
-// signed. It asks whether to go on only if all three streams are a terminal, so that neither a
-// scheduled job nor a pipeline ever waits for an answer.
+// signed. It then asks whether to go on. A script is not stopped, because most honest exports have
+// such a column.
 func showGroups(cmd *cobra.Command, table *eventlist.Table) error {
 	_, watched := cli.Terminal(cmd.ErrOrStderr())
-	if !watched && !DryRun(cmd) || cli.Flag(cmd, flagYes) == "true" {
+	if (!watched && !DryRun(cmd)) || cli.SaidYes(cmd) {
 		return nil
 	}
 	divisions, err := table.Divisions()
@@ -31,7 +31,7 @@ func showGroups(cmd *cobra.Command, table *eventlist.Table) error {
 		cli.Note(cmd, "  %.80s: %s", d.Column, strings.Join(counts, ", "))
 	}
 	cli.Note(cmd, "If a group does not belong, such as refunds, choose the other rows with --where COLUMN=VALUE.")
-	if DryRun(cmd) || !cli.Attended(cmd) {
+	if DryRun(cmd) || !cli.MayAsk(cmd) {
 		return nil
 	}
 	agreed, err := cli.Confirm(cmd, "Claims are permanent. Sign the events of all these groups?")
@@ -39,5 +39,5 @@ func showGroups(cmd *cobra.Command, table *eventlist.Table) error {
 		return err
 	}
 	return cli.Rejected(cli.WithHint("nothing was signed",
-		"Choose the rows with --where, or sign all of them without this question with --"+flagYes+"."))
+		"Choose the rows with --where, or sign all of them without this question with --"+cli.FlagYes+"."))
 }

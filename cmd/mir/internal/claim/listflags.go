@@ -28,7 +28,6 @@ const (
 	flagFormattedIDs = "formatted-ids"
 	flagEarlyDates   = "early-dates"
 	flagIDFormat     = "id-format"
-	flagYes          = "yes"
 	flagSheet        = "sheet"
 	flagDryRun       = "dry-run"
 )
@@ -48,7 +47,7 @@ func AddListFlags(cmd *cobra.Command) {
 	flags.Bool(flagFormattedIDs, false, "confirm that IDs such as 4,711 really contain their separators")
 	flags.Bool(flagEarlyDates, false, "confirm that events really happened before March 1970")
 	flags.String(flagIDFormat, "", "how to read IDs if a workbook shows 4711 as K-04711: shown or stored")
-	flags.Bool(flagYes, false, "do not show the groups of rows at a terminal, and do not ask about them")
+	flags.Bool(cli.FlagYes, false, "do not show the groups of rows at a terminal, and do not ask about them")
 	flags.String(flagSheet, "", "sheet to read, if the workbook has several")
 	flags.Bool(flagDryRun, false, "only show which events would be signed and which rows would be left out")
 }

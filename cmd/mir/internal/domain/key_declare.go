@@ -103,7 +103,11 @@ func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration, ne
 
 // submitDeclaration reviews a declaration, sends it, and says what it has achieved. key may be nil.
 func submitDeclaration(cmd *cobra.Command, d protocol.Declaration, key crypto.Signer) error {
-	if err := review(cmd, d, key); err != nil {
+	node, err := cli.NewClient(cmd)
+	if err != nil {
+		return err
+	}
+	if err := Review(cmd, node, d, key); err != nil {
 		return err
 	}
 	raw, err := sendDeclaration(cmd, d)
@@ -172,7 +176,8 @@ func newKeyRevokeCommand() *cobra.Command {
 			"refuse new claims with the key, whatever DNS and their caches say. Claims that were logged earlier\n" +
 			"stay valid. A revocation cannot be undone. If the key is yours, run `mir key rotate` first.\n\n" +
 			"The command warns if no key continues this one, and names any compromise notices that the revocation\n" +
-			"will cancel. At a terminal, it then offers to link a spare key, and asks before it revokes.\n\n" +
+			"will cancel. At a terminal, it then offers to link a spare key, and asks before it revokes. In a script,\n" +
+			"it stops unless you give --yes. If the node cannot tell what the revocation costs, a script sends it.\n\n" +
 			"With --save nothing is sent. Keep that file apart from the key, for the day when the key is lost.\n" +
 			"The file is for the production network, unless you give --network.",
 		Example: "  mir key revoke shop.example.com --key .mir/key.pem --save revocation.json\n" +
@@ -210,6 +215,7 @@ func newKeyCompromisedCommand() *cobra.Command {
 			"yours, sign with an older key, and remove the reported one from your DNS and website.\n\n" +
 			"The command says where the key is still published, what it has signed, and whether the notice counts.\n" +
 			"It warns first if the key is unknown, or is published and unrelated to yours, and asks at a terminal.\n" +
+			"A script needs --yes to report a key that is published and unrelated to yours.\n" +
 			"Without --since it sends nothing, suggests a time, and exits with code 2.",
 		Example: "  mir key compromised shop.example.com --stolen stolen.pem --since 2026-11-20 --key new.pem\n" +
 			"  mir key compromised shop.example.com --stolen FINGERPRINT",
@@ -270,7 +276,7 @@ func newKeySubmitCommand() *cobra.Command {
 		Use:   "submit FILE",
 		Short: "Submit a saved revocation, link or compromise notice to a node",
 		Long: "Submits a file that was written with --save. It needs no key and no account, and any node will do.\n" +
-			"Submitting cannot be undone, so it warns and asks as `mir key revoke` and `mir key compromised` do.",
+			"Submitting cannot be undone, so it warns, asks or stops like `mir key revoke` and `mir key compromised`.",
 		Example: "  mir key submit revocation.json --node https://node.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

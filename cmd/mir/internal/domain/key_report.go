@@ -56,6 +56,14 @@ func (k *reportedKey) isContinuedBy(signer string) bool {
 	return slices.Contains(disown.Successors(k.KeyReport, k.fingerprint), signer)
 }
 
+// isReportedBy reports whether a signer has already reported the key with this date, so that
+// repeating the notice changes nothing.
+func (k *reportedKey) isReportedBy(signer string, since time.Time) bool {
+	return slices.ContainsFunc(k.reports(), func(r disown.Report) bool {
+		return r.SignedBy == signer && r.Since.Equal(since)
+	})
+}
+
 // isSeen reports whether the node has any trace of the key.
 func (k *reportedKey) isSeen() bool {
 	isUsed := k.Use != nil && !k.Use.Since.IsZero()

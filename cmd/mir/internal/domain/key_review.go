@@ -14,74 +14,89 @@ import (
 
 // Declarations are permanent, so this file looks at the domain's keys before one is sent.
 
+// reviewPatience keeps a node that is too busy for look-ups from holding up an urgent declaration.
+const reviewPatience = 5 * time.Second
+
+// risk is what the node's answer shows about a declaration.
+type risk int
+
 const (
-	flagYes = "yes"
-	// reviewPatience keeps a node that is too busy for look-ups from holding up an urgent declaration.
-	reviewPatience = 5 * time.Second
+	harmless risk = iota
+	doubtful      // the effect could not be checked
+	harmful
 )
 
 func addYesFlag(cmd *cobra.Command) {
-	cmd.Flags().Bool(flagYes, false, "print any warnings, but ask no questions at a terminal")
+	cmd.Flags().Bool(cli.FlagYes, false, "print any warnings, but send the record anyway and ask no questions")
 }
 
-// review warns if a declaration may do harm, and then asks a person at a terminal whether to send it. It
-// returns an error if they decline. key has signed the declaration, and is nil if it is not at hand.
-func review(cmd *cobra.Command, d protocol.Declaration, key crypto.Signer) error {
-	node, err := cli.NewClient(cmd)
-	if err != nil {
-		return err
-	}
-	node.Patience = min(node.Patience, reviewPatience)
+// Review warns if a key's revocation or a notice may do harm, and returns an error if it must not be sent.
+// The command must have the flag --yes. key has signed the declaration, and is nil if it is not at hand.
+func Review(cmd *cobra.Command, node *cli.Client, d protocol.Declaration, key crypto.Signer) error {
+	hasty := *node
+	hasty.Patience = min(node.Patience, reviewPatience)
 	switch r := d.(type) {
 	case *protocol.KeyRevocation:
-		return reviewRevocation(cmd, node, r, key)
+		found, err := reviewRevocation(cmd, &hasty, r, key)
+		if err != nil {
+			return err
+		}
+		return confirm(cmd, found, "revocation", "A revocation cannot be undone. Revoke the key anyway?")
 	case *protocol.KeyCompromise:
-		return reviewReport(cmd, node, r)
+		return confirm(cmd, reviewReport(cmd, &hasty, r), "report", "Send the report anyway?")
+	}
+	return nil
+}
+
+// confirm returns an error unless a record may be sent. A person is asked about any risk. A script is
+// stopped only by harm, because a record that could not be checked may be an emergency.
+func confirm(cmd *cobra.Command, found risk, record, question string) error {
+	const hint = "To send it in spite of the warning, repeat the command with --" + cli.FlagYes + "."
+	switch {
+	case cmd.Context().Err() != nil:
+		return cli.ErrInterrupted
+	case found == harmless, cli.SaidYes(cmd):
+		return nil
+	case cli.MayAsk(cmd):
+		if agreed, err := cli.Confirm(cmd, question); err != nil || agreed {
+			return err
+		}
+		return cli.Rejected(cli.WithHint("the "+record+" was not sent", hint))
+	case found == harmful:
+		return cli.Rejected(cli.WithHint(
+			"the "+record+" was not sent, because it can do permanent harm and there is no terminal to ask at", hint))
 	}
 	return nil
 }
 
 // reviewReport warns about a mistyped fingerprint, and about a key that a colleague may be using.
-func reviewReport(cmd *cobra.Command, node *cli.Client, notice *protocol.KeyCompromise) error {
-	const question = "Send the report anyway?"
+func reviewReport(cmd *cobra.Command, node *cli.Client, notice *protocol.KeyCompromise) risk {
 	k, err := askNodeAboutKey(cmd, node, notice.Domain, notice.Compromised)
 	if err != nil {
-		return confirmUnchecked(cmd, question)
+		return warnOfUnchecked(cmd)
 	}
 	cli.WarnOfCoverage(cmd, node)
 	_, signer := notice.Signer()
-	switch {
-	case k.isUnknown():
+	if k.isUnknown() { // another node may know the key
 		k.warnOfUnknown()
-	case !disown.IsPublished(k.KeyReport, k.fingerprint), k.isContinuedBy(signer), !k.vouchedUntil(signer).IsZero():
-		return nil
-	default:
-		cli.Note(cmd, "warning: the key that signs the report has no link to the key %s.", short(k.fingerprint))
-		cli.Note(cmd, "%s", words.Text("not-ours.ask.published"))
+		cli.Note(cmd, "%s", words.Text("not-ours.ask"))
+		return doubtful
 	}
+	isRelated := k.isContinuedBy(signer) || k.isReportedBy(signer, notice.Since)
+	if isRelated || !disown.IsPublished(k.KeyReport, k.fingerprint) || !k.vouchedUntil(signer).IsZero() {
+		return harmless
+	}
+	cli.Note(cmd, "warning: the key that signs the report has no link to the key %s.", short(k.fingerprint))
+	cli.Note(cmd, "%s", words.Text("not-ours.ask.published"))
 	cli.Note(cmd, "%s", words.Text("not-ours.ask"))
-	return confirm(cmd, question)
+	return harmful
 }
 
-// confirm returns an error if a person answers a question with no. A script is not asked.
-func confirm(cmd *cobra.Command, question string) error {
-	if !cli.MayAsk(cmd) {
-		return nil
-	}
-	agreed, err := cli.Confirm(cmd, question)
-	if err != nil || agreed {
-		return err
-	}
-	return cli.Rejected(cli.WithHint("the record was not sent", "To send it without questions, add --"+flagYes+"."))
-}
-
-// confirmUnchecked is confirm for a declaration about whose keys the node has given no answer.
-func confirmUnchecked(cmd *cobra.Command, question string) error {
-	if cmd.Context().Err() != nil {
-		return cli.ErrInterrupted
-	}
-	if !cli.WantsJSON(cmd) { // an error in JSON is likely to follow
+// warnOfUnchecked says that the node has given no answer about the domain's keys.
+func warnOfUnchecked(cmd *cobra.Command) risk {
+	// A script that wants JSON is likely to get an error in JSON next.
+	if cmd.Context().Err() == nil && (cli.Attended(cmd) || !cli.WantsJSON(cmd)) {
 		cli.Note(cmd, "warning: the node did not describe the domain's keys, so the effect of this record is unchecked.")
 	}
-	return confirm(cmd, question)
+	return doubtful
 }

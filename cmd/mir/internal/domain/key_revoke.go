@@ -16,30 +16,33 @@ import (
 
 // This file says what a revocation will cost, while the owner can still avoid that.
 
-// reviewRevocation is [review] for a revocation.
-func reviewRevocation(cmd *cobra.Command, node *cli.Client, r *protocol.KeyRevocation, key crypto.Signer) error {
-	const question = "A revocation cannot be undone. Revoke the key anyway?"
+// reviewRevocation warns of what a revocation will cost, and offers a person a spare key.
+func reviewRevocation(
+	cmd *cobra.Command, node *cli.Client, r *protocol.KeyRevocation, key crypto.Signer,
+) (risk, error) {
 	report, _, err := cli.Get[client.KeyReport](node, "/domains/"+r.Domain+"/keys")
 	if err != nil {
-		return confirmUnchecked(cmd, question)
+		return warnOfUnchecked(cmd), nil //nolint:nilerr // the revocation may be urgent
 	}
 	if !disown.FactsOf(report, r.Fingerprint).RevokedAt.IsZero() {
-		return nil
+		return harmless, nil
 	}
 	cli.WarnOfCoverage(cmd, node)
 	cancels := warnOfCancelled(cmd, report, r)
-	needsSpare := warnOfNoSuccessor(cmd, report, r)
-	if needsSpare && key != nil && cli.MayAsk(cmd) {
+	found := warnOfNoSuccessor(cmd, report, r)
+	if found != harmless && key != nil && cli.MayAsk(cmd) {
 		linked, err := offerSpare(cmd, r, key)
 		if err != nil {
-			return err
+			return found, err
 		}
-		needsSpare = !linked
+		if linked {
+			found = harmless
+		}
 	}
-	if cancels || needsSpare {
-		return confirm(cmd, question)
+	if cancels {
+		return harmful, nil
 	}
-	return nil
+	return found, nil
 }
 
 // warnOfCancelled names the notices that the node says a revocation will cancel. It reports
@@ -70,16 +73,18 @@ func warnOfCancelled(cmd *cobra.Command, report *client.KeyReport, r *protocol.K
 	return warned
 }
 
-// warnOfNoSuccessor says what is lost if the owner has no key that continues the revoked one, and reports
-// whether it did. A thief can link keys too, so a successor must be published or have its file here.
-func warnOfNoSuccessor(cmd *cobra.Command, report *client.KeyReport, r *protocol.KeyRevocation) (warned bool) {
+// warnOfNoSuccessor says what is lost if the owner has no key that continues the revoked one. A successor
+// that is neither published nor here leaves a doubt: it may be the owner's offline spare, or a thief's key.
+func warnOfNoSuccessor(cmd *cobra.Command, report *client.KeyReport, r *protocol.KeyRevocation) risk {
 	successors := disown.Successors(report, r.Fingerprint)
 	for _, next := range successors {
 		if disown.IsPublished(report, next) || findKeyFile(next, ".", keyFolder(cmd)) != "" {
-			return false
+			return harmless
 		}
 	}
+	found := doubtful
 	if len(successors) == 0 {
+		found = harmful
 		cli.Note(cmd, "warning: this node knows of no key that continues the key %s.", short(r.Fingerprint))
 	}
 	for _, next := range successors {
@@ -87,7 +92,7 @@ func warnOfNoSuccessor(cmd *cobra.Command, report *client.KeyReport, r *protocol
 	}
 	cli.Note(cmd, "A revoked key can no longer sign a link. Without a key of your own that `mir key rotate` has "+
 		"linked to it, you cannot erase its claims, and no newer key can flag those that a thief has signed.")
-	return true
+	return found
 }
 
 // keyFolder returns the folder of the file that --key names, or the current one.
@@ -106,9 +111,21 @@ func offerSpare(cmd *cobra.Command, r *protocol.KeyRevocation, key crypto.Signer
 	if err != nil || !agreed {
 		return false, err
 	}
-	if err := rotate(cmd, r.Domain, key, file); err != nil {
+	// The link is reported on standard error, because the command's output is the revocation.
+	link := func(cmd *cobra.Command, _ crypto.Signer, sign signing) error {
+		d, err := sign(r.Network())
+		if err != nil {
+			return cli.WithoutCode(err)
+		}
+		if _, err := sendDeclaration(cmd, d); err != nil {
+			return err
+		}
+		cli.Note(cmd, "%s", effectOf(d))
+		return nil
+	}
+	if err := rotate(cmd, r.Domain, key, file, link); err != nil {
 		cli.Note(cmd, "The key is not revoked yet. Correct the error, and repeat the command. To revoke it without a "+
-			"spare, add --%s, but a revoked key can no longer link a new one.", flagYes)
+			"spare, add --%s, but a revoked key can no longer link a new one.", cli.FlagYes)
 		return false, err
 	}
 	return true, nil

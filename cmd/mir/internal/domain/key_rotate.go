@@ -41,11 +41,13 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return err
 	}
-	return rotate(cmd, domain, previous, cli.Flag(cmd, "out"))
+	return rotate(cmd, domain, previous, cli.Flag(cmd, "out"), declare)
 }
 
 // rotate creates a key in the file out, and links it to the previous key, which --key names.
-func rotate(cmd *cobra.Command, domain string, previous crypto.Signer, out string) error {
+// deliver has the link signed, and sends or saves it.
+func rotate(cmd *cobra.Command, domain string, previous crypto.Signer, out string,
+	deliver func(*cobra.Command, crypto.Signer, signing) error) error {
 	old := cli.Flag(cmd, "key")
 	link := fmt.Sprintf("%s %s --previous %s --key %s", cli.Suggested(cmd, "mir key link", flagNetwork, flagSave), domain,
 		cli.ShellQuote(old), cli.ShellQuote(out))
@@ -55,7 +57,7 @@ func rotate(cmd *cobra.Command, domain string, previous crypto.Signer, out strin
 			"Name another file with --out. If an earlier run created this one and then failed, finish with: "+link)
 	}
 	written := false
-	err := declare(cmd, previous, func(network protocol.Network) (protocol.Declaration, error) {
+	err := deliver(cmd, previous, func(network protocol.Network) (protocol.Declaration, error) {
 		_, next, err := ed25519.GenerateKey(rand.Reader)
 		if err != nil {
 			return nil, err

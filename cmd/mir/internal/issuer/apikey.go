@@ -27,7 +27,7 @@ func newAPIKeyCommand() *cobra.Command {
 		Short: "Revoke an API key: it is refused from now on",
 		Args:  cobra.ExactArgs(1),
 	}, atHome, AddIssuerFlags)
-	revoke.Flags().Bool(flagYes, false, "revoke it even if it is the last API key that can manage the issuer")
+	revoke.Flags().Bool(cli.FlagYes, false, "revoke it even if it is the last API key that can manage the issuer")
 	return cli.Group("api-key", "Create, list, replace and revoke the issuer's API keys",
 		newAPIKeyNewCommand(&cobra.Command{
 			Use:   "new --label TEXT",
@@ -278,12 +278,10 @@ func rotation(overlap time.Duration) any {
 	return map[string]int64{"overlapSeconds": int64((overlap + time.Second - 1) / time.Second)}
 }
 
-const flagYes = "yes"
-
 // checkNotLast refuses the last API key that may manage the issuer, unless --yes is given. If the node
 // does not list the keys, there is nothing to refuse.
 func checkNotLast(cmd *cobra.Command, home *cli.Client, issuer, id string) error {
-	if cmd.Flags().Changed(flagYes) {
+	if cli.SaidYes(cmd) {
 		return nil
 	}
 	list, _, err := cli.Get[struct {
@@ -304,7 +302,7 @@ func checkNotLast(cmd *cobra.Command, home *cli.Client, issuer, id string) error
 		return nil
 	}
 	return cli.WithHint(id+" is the last API key that can manage the issuer",
-		"Create another one first: mir issuer api-key new --label TEXT --out FILE. With --"+flagYes+
+		"Create another one first: mir issuer api-key new --label TEXT --out FILE. With --"+cli.FlagYes+
 			" it is revoked, and only the operator of the node can create another: mir admin issuer api-key new.")
 }
 

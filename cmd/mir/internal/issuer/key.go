@@ -135,7 +135,8 @@ func newKeyRevokeCommand() *cobra.Command {
 			"digits of the fingerprint are enough.\n\n" +
 			"If this machine has had the key, the key that signs here vouches for its past, so that you can remove\n" +
 			"it from DNS (see `mir issuer key vouch`). With --compromised-at, it also declares the theft for your\n" +
-			"domain, if your domain publishes it. Otherwise the command prints the steps that remain.\n\n" +
+			"domain, if your domain publishes it. Otherwise the command prints the steps that remain. If this\n" +
+			"machine has never had the key, that notice may need a yes, as with `mir key compromised`.\n\n" +
 			"If your home node is gone or refuses you, name any other node with --node. It needs no API key,\n" +
 			"as long as your domain vouches for the key that signs the revocation.",
 		Args: cobra.ExactArgs(1),
@@ -154,6 +155,7 @@ func newKeyRevokeCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	AddSigningFlags(cmd)
+	cmd.Flags().Bool(cli.FlagYes, false, "declare the theft for your domain in spite of any warning")
 	cmd.Flags().Bool(flagVouch, true, "have the key that signs here vouch for what the revoked key signed before")
 	cmd.Flags().StringVar(&since, "compromised-at", "",
 		"the earliest time at which it may have been compromised, such as 2026-02-16T15:30:00Z or 2026-02-16; "+
@@ -213,7 +215,7 @@ func warnOfUnrecordedDate(cmd *cobra.Command, key *client.IssuerKey, given time.
 func unfinishedRevocation(cmd *cobra.Command, results ...error) error {
 	err := cmp.Or(results...)
 	if err != nil {
-		cli.Note(cmd, "The key is revoked, but the node has not confirmed all the statements that go with that. "+
+		cli.Note(cmd, "The key is revoked, but some of the statements that go with that may be missing. "+
 			"Repeat the command to send them.")
 	}
 	return err

@@ -8,12 +8,14 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	domainkeys "mirnode/cmd/mir/internal/domain"
 	"mirnode/cmd/mir/internal/stolen"
 	"mirnode/protocol"
 )
 
 // declareTheft sends the domain's notice about a key that was just revoked as stolen. It does nothing
-// if since is zero. Only an unreachable node is an error. After other failures, it says what to do.
+// if since is zero. The errors are an unreachable node, and a notice that its review has held back. After
+// other failures, it says what to do.
 func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, key string, since time.Time) error {
 	if since.IsZero() {
 		return nil
@@ -31,6 +33,9 @@ func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, key string
 		} else {
 			err = errors.New("the issuer has no verified domain")
 		}
+	}
+	if held, ok := errors.AsType[heldNotice](err); ok {
+		return held.error
 	}
 	if unreachable(err) {
 		return err
@@ -83,6 +88,14 @@ func (v *voucher) sendNotice(domain, compromised string, since time.Time) error 
 	if err != nil {
 		return cli.WithoutCode(err)
 	}
+	if !v.isOwn(compromised) { // a colleague may be using it for the domain's claims
+		if err := domainkeys.Review(v.cmd, v.node, notice, nil); err != nil {
+			return heldNotice{err}
+		}
+	}
 	_, err = Declare(v.node, notice)
 	return err
 }
+
+// heldNotice is the error of a notice that its review has held back.
+type heldNotice struct{ error }
