@@ -14,7 +14,7 @@ type EventRun struct {
 	UndoneAt time.Time `json:"undoneAt,omitzero"`
 }
 
-// EventRuns are an issuer's latest 200 runs. The first is the one that has stored an event last.
+// EventRuns are an issuer's latest 200 runs. The first is the one that started last.
 type EventRuns struct {
 	IssuerID string     `json:"issuerId" answer:"required"`
 	Runs     []EventRun `json:"runs" answer:"required"`
@@ -27,6 +27,7 @@ type UndoneEvents struct {
 }
 
 // EventRuns returns an issuer's latest runs of private events. The API key needs the scope manage.
+// [Client.Runs] has the same runs in pages, with their sources and makers.
 func (c *Client) EventRuns(ctx context.Context, issuer string) (*EventRuns, error) {
 	return get[EventRuns](ctx, c, path("issuers", issuer, "events", "runs"), nil)
 }

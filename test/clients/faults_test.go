@@ -170,7 +170,7 @@ func testGoMethods(t *testing.T, s *shop) {
 		return m.call(c, o)
 	}
 	// These promise no check, or send nothing.
-	tested := []string{"Do", "Operator.Do", "Log", "Mirror", "WithAPIKey"}
+	tested := []string{"Do", "Operator.Do", "Log", "Mirror", "WithAPIKey", "InRun"}
 	for _, m := range goMethods(t, s, public, private) {
 		tested = append(tested, m.name)
 		if err := behind("none", m); err != nil {
@@ -237,6 +237,12 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 	first, firstID := assertion("")
 	second, secondID := assertion(firstID)
 	supersession, revocation := ending(protocol.ActionSupersede, firstID), ending(protocol.ActionRevoke, secondID)
+
+	wrongRun := client.NewRunID()
+	for n := range byte(2) {
+		draft := protocol.AssertionPayload{Artifact: [32]byte{n}, Type: protocol.IssuedBy, IssuerID: s.id, Timestamp: now()}
+		s.nodes.Must(only(s.home.InRun(wrongRun, "").Assert(ctx, client.NewAssertion{Signed: s.signed(draft.Encode())})))
+	}
 
 	spare := newKey(t)
 	fingerprint := protocol.Fingerprint(spare.Public().(ed25519.PublicKey))
@@ -307,6 +313,13 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 		{"IndexFaults", "", func(c C, _ O) error { return only(c.IndexFaults(ctx)) }},
 
 		{"Assert", otherID, func(c C, _ O) error { return only(c.Assert(ctx, first)) }},
+		{"Runs", otherID, func(c C, _ O) error { return only(c.Runs(ctx, s.id, client.AssertionsRun, 1, "")) }},
+		{"Run", otherID, func(c C, _ O) error { return only(c.Run(ctx, s.id, wrongRun, 1, "")) }},
+		{"UndoRun", otherID, func(c C, _ O) error {
+			return only(c.UndoRun(ctx, s.id, wrongRun, func(id string) (client.Signed, error) {
+				return ending(protocol.ActionRevoke, id), nil
+			}))
+		}},
 		{"AddContentCode", otherID, func(c C, _ O) error { return only(c.AddContentCode(ctx, firstID, contentCode)) }},
 		{"EditAssertion", otherID, func(c C, _ O) error {
 			return only(c.EditAssertion(ctx, firstID, map[string]any{"displayName": "Boots"}))

@@ -155,7 +155,7 @@ func (s *seller) sendList() {
 	}
 	want := s.want.send(orders, s.public, true)
 	options := client.SubmitOptions{NoReceipts: s.random.IntN(2) == 0}
-	for result, err := range s.api.SendEvents(s.t.Context(), slices.Values(events), options) {
+	for result, err := range s.api.InRun(client.NewRunID(), "").SendEvents(s.t.Context(), slices.Values(events), options) {
 		s.must(err)
 		i := result.Index
 		if wantsReceipt := result.Err() == nil && !options.NoReceipts; result.Status != want[i] ||
