@@ -10,6 +10,7 @@ import (
 
 	"mirnode/api/pages"
 	"mirnode/client"
+	"mirnode/internal/format/filename"
 )
 
 // Wants reports whether an assertion has the query's type, its state, its key, and each word of q. Every
@@ -25,7 +26,7 @@ func (v *View) Wants(a *client.Assertion) bool {
 		texts = append(append(texts, m.DisplayName, m.OriginalFilename, m.Context), m.Tags...)
 	}
 	ids, text := texts[0]+" "+texts[1], fold(strings.Join(texts[2:], " "))
-	return !slices.ContainsFunc(strings.Fields(fold(v.Query.Get("q"))), func(word string) bool {
+	return !slices.ContainsFunc(filename.Words(fold(v.Query.Get("q"))), func(word string) bool {
 		return !strings.Contains(text, word) && !isAmong(ids, word)
 	})
 }

@@ -17,7 +17,7 @@ import (
 func Clean(name string) string {
 	const most = protocol.MaxFilename
 	runes := []rune(strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == utf8.RuneError {
+		if isForbidden(r) {
 			return '_'
 		}
 		return r
@@ -30,6 +30,18 @@ func Clean(name string) string {
 		return strings.NewReplacer("\u200c", "_", "\u200d", "_").Replace(name)
 	}
 	return name
+}
+
+func isForbidden(r rune) bool {
+	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == utf8.RuneError
+}
+
+// Words splits the text of a search at white space, and at each character that a stored name may have lost.
+// Every word of a file's name is therefore in the stored name, whichever program has cleaned it.
+func Words(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool {
+		return unicode.IsSpace(r) || isForbidden(r) || unicode.Is(unicode.Join_Control, r)
+	})
 }
 
 // comparedLength is how many characters of a title and a name are compared. Programs that fill in
