@@ -31,6 +31,8 @@ type Activity struct {
 	Times int
 	// Codes is how many requests published the content codes of a new assertion.
 	Codes int
+	// Count is how many writes or events the requests have stored or undone together.
+	Count int
 }
 
 // foldWithin is how far apart in time the rows of one activity may be.
@@ -65,6 +67,7 @@ func (v *View) Activities() (lines []Activity) {
 		switch last := &lines[len(lines)-1]; {
 		case last.Event.Action == row.Event.Action && last.HTTP.Response.Status == row.HTTP.Response.Status:
 			last.Times++
+			last.Count += next.Count
 		case last.Event.Action == actionCode && row.Event.Action == actionAssert && last.Refusal+next.Refusal == "":
 			next.Codes = last.Times
 			*last = next
@@ -77,7 +80,9 @@ func (v *View) Activities() (lines []Activity) {
 
 // sameStep reports whether one sender sent two requests about the same thing at about the same time.
 func sameStep(later, earlier *client.AuditRow) bool {
-	return later.User == earlier.User && later.MIR == earlier.MIR && later.Time.Sub(earlier.Time) <= foldWithin
+	about := earlier.MIR
+	about.Count = later.MIR.Count // the batches of one run differ in size
+	return later.User == earlier.User && later.MIR == about && later.Time.Sub(earlier.Time) <= foldWithin
 }
 
 // registersKey reports whether two successful requests are parts of one key's registration. The
@@ -122,7 +127,7 @@ func HasSentence(action string) bool {
 
 // activity puts a row into words. It finds the row's assertion in v.Assertions.
 func (v *View) activity(row *client.AuditRow) Activity {
-	a := Activity{AuditRow: row, Times: 1}
+	a := Activity{AuditRow: row, Times: 1, Count: row.MIR.Count}
 	for i := range v.Assertions {
 		if v.Assertions[i].ID == row.MIR.Target {
 			a.Assertion = &v.Assertions[i]

@@ -43,6 +43,14 @@ func TestAuditRowsOfOneStepShareALine(t *testing.T) {
 			row(0, "a", actionNewIssuer, issuer, 201),
 		},
 	}
+	for _, count := range []int{20, 100} {
+		batch := row(0, "b", "POST /assertions/batch", "", 200)
+		batch.MIR.Count = count
+		v.Rows = append(v.Rows, batch)
+	}
+	if lines := v.Activities(); lines[len(lines)-1].Count != 120 {
+		t.Errorf("two batches have the line %+v, want a count of 120", lines[len(lines)-1])
+	}
 	var got []string
 	for _, line := range v.Activities() {
 		var text strings.Builder
@@ -60,6 +68,7 @@ func TestAuditRowsOfOneStepShareALine(t *testing.T) {
 		"1 0 anna checked the domain's DNS records.",
 		"1 0 anna registered a signing key.",
 		"1 0 anna created the signer “First”.",
+		"2 0 ben sent a batch of statements, codes or withdrawals.",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the lines are\n%q, want\n%q", got, want)
