@@ -48,7 +48,7 @@ var (
 	FileNamesBucket = []byte("file names")
 	// files without codes: an issuer's ID, a file's SHA-256 → 1.
 	NoCodesBucket = []byte("files without codes")
-	// runs, run order and run items: see runs.go in package store.
+	// runs, run order and run items: see teamruns.go in package store.
 	RunsBucket     = []byte("runs")
 	RunOrderBucket = []byte("run order")
 	RunItemsBucket = []byte("run items")
