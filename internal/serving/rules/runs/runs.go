@@ -18,6 +18,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/format/filename"
 	"mirnode/internal/serving/rules/organisation"
 	"mirnode/internal/serving/services/accounts"
@@ -76,7 +77,8 @@ func (r *Rules) Join(
 	ctx context.Context, caller *hosted.Caller, kind store.RunKind, name, source string,
 ) (*store.RunRequest, error) {
 	request := &store.RunRequest{
-		ID: r.Store.RunNamed(name), Kind: kind, Maker: caller.Maker(), Source: filename.Clean(source),
+		ID: r.Store.RunNamed(name), Kind: kind, Maker: caller.Maker(),
+		Source: filename.Clean(secret.Blank(source)),
 	}
 	if hosted.IsKeyID(caller.KeyID) {
 		request.APIKey = caller.KeyID

@@ -134,3 +134,27 @@ func TestIssuersCountAgainstTheirCreator(t *testing.T) {
 		t.Errorf("after its issuer was reinstated: %v", err)
 	}
 }
+
+func TestARotatedKeyStaysTheSameMaker(t *testing.T) {
+	f := newFakes(t)
+	h := f.open(t)
+	id, secret := create(t, h, "News")
+	first, err := h.Authenticate(secret)
+	if err != nil {
+		t.Fatal(err)
+	}
+	keyID := first.KeyID
+	for _, overlap := range []time.Duration{time.Hour, time.Hour, 0} {
+		secret, key, err := h.RotateAPIKey(t.Context(), id, keyID, overlap)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if keyID = key.ID; overlap > 0 { // as if an earlier release had written the document
+			f.state[id] = bytes.ReplaceAll(f.state[id], []byte(`"first":`), []byte(`"unknown":`))
+		}
+		h = f.open(t)
+		if c, err := h.Authenticate(secret); err != nil || c.Maker() != first.Maker() {
+			t.Errorf("after a rotation with the overlap %v, the maker is %s, %v, want %s", overlap, c.Maker(), err, first.Maker())
+		}
+	}
+}
