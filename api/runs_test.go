@@ -1,7 +1,9 @@
 package api_test
 
 import (
+	"crypto/ed25519"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"net/url"
@@ -113,6 +115,35 @@ func TestARunOfAssertionsIsFoundAndUndone(t *testing.T) {
 	want := []string{"POST /assertions/batch 3", "POST /issuers/{issuerId}/runs/{runId}/undo 4", "POST /assertions/batch 1"}
 	if !slices.Equal(logged, want) {
 		t.Errorf("the access log has %q about the run, want %q", logged, want)
+	}
+}
+
+func TestTheLibraryUndoesARunInBatches(t *testing.T) {
+	f := newFixture(t, unlimited)
+	news, run := f.publisher(t, "Harbour News"), client.NewRunID()
+	for range 2 {
+		news.inRun(t, run, "", "/assertions/batch", object{"writes": news.newAssertions(60)})
+	}
+	server := httptest.NewServer(f.api.Handler())
+	defer server.Close()
+	home, err := client.New(server.URL, client.Options{APIKey: news.apiKey})
+	must(t, err)
+	if _, err := home.UndoRun(t.Context(), news.id, run, nil); err == nil {
+		t.Error("UndoRun() succeeds without a function that signs, want an error")
+	}
+	signed, wrong := 0, 110
+	sign := func(id string) (client.Signed, error) {
+		payload := encoded(news.revocation(id, "REVOKE")["payload"])
+		if signed++; signed == wrong {
+			return client.Signed{Payload: payload, Signature: make([]byte, ed25519.SignatureSize)}, nil
+		}
+		return client.Signed{Payload: payload, Signature: ed25519.Sign(news.key, []byte(payload))}, nil
+	}
+	if _, err := home.UndoRun(t.Context(), news.id, run, sign); !errors.As(err, new(*client.Error)) {
+		t.Errorf("UndoRun() with a wrong signature gives %v, want the node's refusal", err)
+	}
+	if undone, err := home.UndoRun(t.Context(), news.id, run, sign); err != nil || undone.UndoneAt.IsZero() || signed != 121 {
+		t.Errorf("a second UndoRun() gives %+v, %v after %d signatures, want the run undone after 121", undone, err, signed)
 	}
 }
 

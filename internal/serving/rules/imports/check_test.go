@@ -28,7 +28,7 @@ func TestAHomeCannotDenyAFileForItsIssuer(t *testing.T) {
 	}}
 	for anchor, want := range map[string]bool{client.AnchorDomain: true, client.AnchorHome: false} {
 		denial := client.Assertion{ID: "assertion_1", Type: protocol.NotIssuedBy, Issuer: issuer, Anchor: anchor}
-		checker := imports.Checker{Lookups: &oneStatement{assertion: denial}}
+		checker := imports.Checker{Names: unnamed{}, Lookups: &oneStatement{assertion: denial}}
 		caller := &hosted.Caller{Issuer: issuer.ID, Domain: "news.example"}
 		status, err := checker.Check(t.Context(), caller, protocol.IssuedBy, imports.File{})
 		if got := status.Opposite != nil; err != nil || got != want {
@@ -36,3 +36,10 @@ func TestAHomeCannotDenyAFileForItsIssuer(t *testing.T) {
 		}
 	}
 }
+
+// unnamed is an issuer that has said nothing privately about its files.
+type unnamed struct{}
+
+func (unnamed) FileName(context.Context, string, [32]byte) (string, error) { return "", nil }
+
+func (unnamed) NoContentCode(context.Context, string, [32]byte) (bool, error) { return false, nil }
