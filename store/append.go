@@ -100,7 +100,8 @@ func (s *Store) AppendRecords(ctx context.Context, records []RecordToAppend, rul
 			return nil, err
 		}
 		if a, ok := r.Record.(*protocol.Assertion); ok && r.Private != (Private{}) {
-			items[i].private = &privateItem{Private: r.Private, of: &a.Payload, shelf: s.privateShelf(a.Payload.IssuerID)}
+			shelf := s.privateShelf(a.Payload.IssuerID)
+			items[i].private = &privateItem{Private: r.Private, of: &a.Payload, shelf: shelf}
 		}
 	}
 	preconditions := slices.Contains(rules, CheckPreconditions)

@@ -109,7 +109,9 @@ func (t *transaction) moveOlderRun(key runKey, parts []olderPart) error {
 	}
 	if run == nil {
 		first := parts[len(parts)-1]
-		run = &Run{RunRequest: RunRequest{ID: key.id, Kind: EventsRun}, StartedAt: first.At, UndoneAt: parts[0].UndoneAt}
+		run = &Run{
+			RunRequest: RunRequest{ID: key.id, Kind: EventsRun}, StartedAt: first.At, UndoneAt: parts[0].UndoneAt,
+		}
 		if err := runOrder.insert(t, run.orderKey(key.shelf, first.First), key.id[:]); err != nil {
 			return err
 		}

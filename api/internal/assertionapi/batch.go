@@ -29,7 +29,8 @@ const (
 	batchWriters = 50
 
 	batchHint = `send {"writes":[…]} with up to 100 of {"assertion":{…}}, {"assertionId":"…","contentCode":{…}}, ` +
-		`{"assertionId":"…","revocation":{…}}, {"assertionId":"…","supersession":{…}} and {"assertionId":"…","edit":{…}}`
+		`{"assertionId":"…","revocation":{…}}, {"assertionId":"…","supersession":{…}} and ` +
+		`{"assertionId":"…","edit":{…}}`
 )
 
 var batchLimits = strictjson.Limits{Depth: 7, Values: MaxHashes * AssertionLimits.Values}

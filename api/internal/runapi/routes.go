@@ -12,7 +12,9 @@ import (
 // writes, and a run can be found and undone whenever an assertion can be revoked.
 func (a *API) Routes() []wire.Route {
 	read, submit, work := a.Limit.Read, a.Limit.Submit, a.Limit.Work
-	return slices.Concat(wire.Group(wire.Route{Pays: budget.Protected, Budget: read, Deadline: work.Deadline}, []wire.Route{
+	return slices.Concat(wire.Group(wire.Route{
+		Pays: budget.Protected, Budget: read, Deadline: work.Deadline,
+	}, []wire.Route{
 		{Pattern: "GET /issuers/:issuerId/runs", Handle: a.listRuns, Compress: wire.Always},
 		{Pattern: "GET /issuers/:issuerId/runs/:runId", Handle: a.showRun, Compress: wire.Always},
 		{Pattern: "GET /issuers/:issuerId/events/runs", Handle: a.listEventRuns},

@@ -134,7 +134,8 @@ func (a *API) undoEventRun(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	return wire.WriteValue(c, http.StatusOK, client.UndoneEvents{EventRun: asEventRun(undone.Run), Removed: undone.Removed})
+	answer := client.UndoneEvents{EventRun: asEventRun(undone.Run), Removed: undone.Removed}
+	return wire.WriteValue(c, http.StatusOK, answer)
 }
 
 func asEventRun(run client.Run) client.EventRun {

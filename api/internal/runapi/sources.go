@@ -64,7 +64,8 @@ func (a *API) saveSources(c *gin.Context) error {
 	if !changed {
 		auth.NeedsNoRow(c)
 	}
-	return wire.WriteValue(c, http.StatusOK, client.SavedSources{IssuerID: caller.Issuer, Sources: []client.SavedRules{}})
+	answer := client.SavedSources{IssuerID: caller.Issuer, Sources: []client.SavedRules{}}
+	return wire.WriteValue(c, http.StatusOK, answer)
 }
 
 // maker returns whose rules a request is about.

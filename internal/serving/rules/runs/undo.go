@@ -81,7 +81,9 @@ func (r *Rules) eachAssertion(
 
 // follow says what has become of a run's assertion. A successor that has only added a date takes its place.
 func (r *Rules) follow(ctx context.Context, state store.AssertionState) (client.RunAssertion, error) {
-	row := client.RunAssertion{ID: protocol.AssertionID(state.IDHash), ArtifactHash: hex.EncodeToString(state.Artifact[:])}
+	row := client.RunAssertion{
+		ID: protocol.AssertionID(state.IDHash), ArtifactHash: hex.EncodeToString(state.Artifact[:]),
+	}
 	for range assertions.MaxOfIssuer {
 		if state.Revocation == nil {
 			row.Active = protocol.AssertionID(state.IDHash)
@@ -121,7 +123,7 @@ func (r *Rules) Undo(
 		return nil, false, err
 	}
 	if only != "" && kindOf(run).name != only {
-		return nil, false, refusal.New(refusal.NotFound, "GET /issuers/"+actor.Issuer+"/runs lists the runs of both kinds",
+		return nil, false, refusal.New(refusal.NotFound, "GET /issuers/"+actor.Issuer+"/runs lists both kinds",
 			"the issuer has no such run of %s", only)
 	}
 	isNew = run.UndoneAt.IsZero()
