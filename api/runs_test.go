@@ -108,8 +108,8 @@ func TestARunOfAssertionsIsFoundAndUndone(t *testing.T) {
 	var logged []string
 	for _, raw := range decoded[client.AuditPage](t, news.with(auditor).send(t, "GET", "/audit/events?limit=200", "")).Rows {
 		var row client.AuditRow
-		if must(t, json.Unmarshal(raw, &row)); row.MIR.Run == run && row.MIR.Count > 0 {
-			logged = append(logged, fmt.Sprint(row.Event.Action, " ", row.MIR.Count))
+		if must(t, json.Unmarshal(raw, &row)); row.Batch.Run == run && row.Batch.Count > 0 {
+			logged = append(logged, fmt.Sprint(row.Event.Action, " ", row.Batch.Count))
 		}
 	}
 	want := []string{"POST /assertions/batch 3", "POST /issuers/{issuerId}/runs/{runId}/undo 4", "POST /assertions/batch 1"}

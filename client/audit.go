@@ -31,12 +31,15 @@ type AuditRow struct {
 	MIR          struct {
 		Issuer, Name, Domain, Key, Peer, Client, Target, Subject, Answer string
 		Omitted                                                          uint64
-
-		// Run is the ID of the request's run. Count is how many writes or events a batch or a list has stored,
-		// or how many an undo has undone. Earlier releases have neither.
-		Run   string
-		Count int
 	} `json:"mir"`
+	Batch AuditBatch `json:"batch,omitzero"` // earlier releases have none
+}
+
+// AuditBatch says what a request has stored or undone.
+type AuditBatch struct {
+	Run string `json:"run,omitzero"` // the ID of the request's run, or ""
+	// Count is how many writes or events a batch or a list has stored, or how many an undo has undone.
+	Count int `json:"count,omitzero"`
 }
 
 // ProvenRow is a row with what proves it. `mir audit verify` checks it.

@@ -27,7 +27,7 @@ func appendCSV(b []byte, proven client.ProvenRow) ([]byte, error) {
 		r.Observer.Name, strings.Join(r.Event.Category, " "), r.Event.Action, r.Event.Outcome,
 		strconv.Itoa(r.HTTP.Response.Status), r.HTTP.Request.ID, r.Organisation.ID, m.Issuer, m.Name, m.Domain, m.Key,
 		cmp.Or(r.User.ID, r.User.Name), m.Peer, m.Client, m.Target, m.Subject, m.Answer,
-		strconv.FormatUint(m.Omitted, 10), m.Run, strconv.Itoa(m.Count),
+		strconv.FormatUint(m.Omitted, 10), r.Batch.Run, strconv.Itoa(r.Batch.Count),
 	}
 	for i, field := range fields {
 		if strings.IndexAny(field, "=+-@\t\r") == 0 {

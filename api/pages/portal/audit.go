@@ -80,9 +80,8 @@ func (v *View) Activities() (lines []Activity) {
 
 // sameStep reports whether one sender sent two requests about the same thing at about the same time.
 func sameStep(later, earlier *client.AuditRow) bool {
-	about := earlier.MIR
-	about.Count = later.MIR.Count // the batches of one run differ in size
-	return later.User == earlier.User && later.MIR == about && later.Time.Sub(earlier.Time) <= foldWithin
+	sameThing := later.MIR == earlier.MIR && later.Batch.Run == earlier.Batch.Run
+	return later.User == earlier.User && sameThing && later.Time.Sub(earlier.Time) <= foldWithin
 }
 
 // registersKey reports whether two successful requests are parts of one key's registration. The
@@ -127,7 +126,7 @@ func HasSentence(action string) bool {
 
 // activity puts a row into words. It finds the row's assertion in v.Assertions.
 func (v *View) activity(row *client.AuditRow) Activity {
-	a := Activity{AuditRow: row, Times: 1, Count: row.MIR.Count}
+	a := Activity{AuditRow: row, Times: 1, Count: row.Batch.Count}
 	for i := range v.Assertions {
 		if v.Assertions[i].ID == row.MIR.Target {
 			a.Assertion = &v.Assertions[i]

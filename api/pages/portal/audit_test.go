@@ -45,7 +45,7 @@ func TestAuditRowsOfOneStepShareALine(t *testing.T) {
 	}
 	for _, count := range []int{20, 100} {
 		batch := row(0, "b", "POST /assertions/batch", "", 200)
-		batch.MIR.Count = count
+		batch.Batch.Count = count
 		v.Rows = append(v.Rows, batch)
 	}
 	if lines := v.Activities(); lines[len(lines)-1].Count != 120 {

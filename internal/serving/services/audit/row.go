@@ -102,11 +102,20 @@ func (r *Row) appendJSON(b []byte, sequence uint64, node, client string) []byte 
 	b = appendObject(b, "organization", "id", r.Organisation) //nolint:misspell // ECS's name
 	b = appendObject(b, "user", "id", r.Account, "name", operator)
 	b = appendObject(b, "mir", "issuer", r.Issuer, "name", r.Name, "domain", r.Domain, "key", r.Key, "peer", r.Peer,
-		"client", client, "target", r.Target, "subject", r.Subject, "answer", r.Answer, "run", r.Run)
-	if r.Count > 0 { // only an issuer's request has one, so the object is there
-		b = append(strconv.AppendInt(append(b[:len(b)-1], `,"count":`...), int64(r.Count), 10), '}')
+		"client", client, "target", r.Target, "subject", r.Subject, "answer", r.Answer)
+	return append(r.appendBatch(b), '}')
+}
+
+// appendBatch appends a comma and the member with the run and the count, if the row has either.
+func (r *Row) appendBatch(b []byte) []byte {
+	if r.Count == 0 {
+		return appendObject(b, "batch", "run", r.Run)
 	}
-	return append(b, '}')
+	b = append(b, `,"batch":{`...)
+	if r.Run != "" {
+		b = append(strictjson.AppendString(append(b, `"run":`...), r.Run), ',')
+	}
+	return append(strconv.AppendInt(append(b, `"count":`...), int64(r.Count), 10), '}')
 }
 
 // appendObject appends a comma and a member with those of the names and values that have a value, if any.
