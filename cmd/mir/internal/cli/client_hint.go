@@ -39,6 +39,8 @@ var commandOfRoute = map[string]string{ //nolint:gosec // the names of routes ar
 	"POST /issuers/*/keys":                         "mir issuer key new",
 	"POST /issuers/*/keys/challenge":               "mir issuer key new",
 	"POST /issuers/*/keys/*/revoke":                "mir issuer key revoke FINGERPRINT",
+	"GET /issuers/*/runs":                          "mir issuer runs",
+	"GET /issuers/*/runs/*":                        "mir assertion revoke --run RUN --dry-run",
 	"GET /issuers/*/signing-keys":                  "mir issuer key team",
 	"GET /issuers/*/usage":                         "mir issuer usage",
 	"GET /links":                                   "mir link list",

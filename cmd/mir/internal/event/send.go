@@ -6,6 +6,7 @@ import (
 	"hash/maphash"
 	"io"
 	"net/http"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +16,9 @@ import (
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/internal/base/amount"
 )
+
+// flagNoName leaves the list's run without the name of its file.
+const flagNoName = "no-filename"
 
 func newSendCommand() *cobra.Command {
 	cmd := &cobra.Command{
@@ -69,11 +73,17 @@ func newSendCommand() *cobra.Command {
 			if claim.DryRun(cmd) {
 				return dryRun(cmd, list)
 			}
+			home.Run = client.NewRunID()
+			if name := cli.InputArgument(args); name != cli.StdinName && cli.Flag(cmd, flagNoName) != "true" {
+				home.RunSource = cli.Printable(filepath.Base(name))
+			}
 			s := &sending{cmd: cmd, home: home, meter: cli.NewMeter(cmd), list: list, seed: maphash.MakeSeed()}
 			return s.run()
 		},
 	}
 	claim.AddListFlags(cmd)
+	cmd.Flags().Bool(flagNoName, false,
+		"do not send the file's name to your home, where your team and its operator can see it")
 	issuer.AddHomeFlags(cmd)
 	return cmd
 }
@@ -276,10 +286,11 @@ func (s *sending) noteVisibility() {
 // offerUndo names the command that undoes the list. The key of a shop's server cannot run it.
 func (s *sending) offerUndo() {
 	if manages, known := s.home.HasScope("manage"); known && !manages {
-		cli.Note(s.cmd, "If this list was wrong, it can be undone with an API key that has the scope manage.")
+		cli.Note(s.cmd, "If this list was wrong, its run %s can be undone with an API key that has the scope manage.",
+			s.home.Run)
 		return
 	}
-	cli.Note(s.cmd, "If this list was wrong, run: mir events undo --run last")
+	cli.Note(s.cmd, "If this list was wrong, run: mir events undo --run %s", s.home.Run)
 }
 
 // summarise ends the messages.
@@ -293,7 +304,7 @@ func (s *sending) summarise(ended, advice string) {
 	s.repeats.Print(s.cmd, "event", repeatAdvice)
 	s.reasons.Print(s.cmd)
 	s.noteVisibility()
-	if s.private > 0 {
+	if s.private > 0 || (ended != "" && s.made == 0 && cli.ChangeUnanswered(s.cmd.Context())) {
 		s.offerUndo()
 	}
 	cli.Note(s.cmd, "%s%s%s", ended, s.summary(s.meter.Seconds()), advice)

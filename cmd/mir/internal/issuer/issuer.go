@@ -22,7 +22,7 @@ import (
 // NewCommand returns `mir issuer`.
 func NewCommand() *cobra.Command {
 	return cli.Group("issuer", "Manage an issuer: its keys, its domain, its API keys",
-		newNewCommand(), newShowCommand(), newUsageCommand(), newMoveCommand(), newMigrateCommand(),
+		newNewCommand(), newShowCommand(), newUsageCommand(), newRunsCommand(), newMoveCommand(), newMigrateCommand(),
 		newVerifyDomainCommand(), newRenameCommand(),
 		cli.Group("key", "Create, list, endorse and revoke the issuer's signing keys",
 			newKeyNewCommand(), newKeyListCommand(), newKeyEndorseCommand(), newKeyRevokeCommand(),
