@@ -43,14 +43,14 @@ func testLetterhead(t *testing.T, n *newsroom) {
 	n.write("other/chart.jpg", letter(t, 3, 90, image.Rect(280, 540, 335, 595)))
 	n.run(0, "mir assert other --type ISSUED_BY --dry-run", "(would sign: 1)", "may be related to a file that you have denied")
 	n.run(0, "mir assertion match --detail-code forged.jpg")
-	output := n.run(0, "mir assert in --type ISSUED_BY", "(signed: 1, held back: 2)", "FILE --type ISSUED_BY\n")
+	output := n.run(0, "mir assert in --type ISSUED_BY", "(signed: 1, held back: 2)", "FILE --type ISSUED_BY --yes\n")
 	if n.claim(genuine) == nil || strings.Count(output, "but differs from it; if it is yours, name it alone") != 1 {
 		t.Errorf("want the genuine letter signed, and advice for only the stamped one, but got:\n%s", output)
 	}
-	n.run(0, "mir assert in --type ISSUED_BY --detail-code", "FILE --type ISSUED_BY --detail-code\n")
+	n.run(0, "mir assert in --type ISSUED_BY --detail-code", "FILE --type ISSUED_BY --yes --detail-code\n")
 
 	// Once the stamped letter is claimed, readers of its copies are no longer shown the denial.
 	n.write("in/stamped-copy.jpg", letter(t, 1, 70, image.Rect(300, 570, 325, 595)))
-	n.run(0, "mir assert in/stamped.jpg --type ISSUED_BY --detail-code")
+	n.run(0, "mir assert in/stamped.jpg --type ISSUED_BY --yes --detail-code")
 	n.run(0, "mir assert in --type ISSUED_BY", "(signed: 1, already signed: 2, held back: 1)", "in/copy.jpg looks like")
 }

@@ -45,9 +45,12 @@ func testNamedFilesAreChecked(t *testing.T, agency *newsroom) {
 	n.run(0, "mir assertion revoke --run last", "(revoked: 1)")
 	n.run(1, "mir assert photos/own.jpg a.txt --type ISSUED_BY", "own.jpg: held back, because it had an assertion that you revoked")
 
-	// Nothing holds back a file that is named alone, or a denial.
-	n.run(0, "mir assert photos/fake.jpg --type ISSUED_BY", "headline shows only one of your two statements")
-	n.run(0, "mir assert photos/own.jpg --type ISSUED_BY")
+	// Only the issuer's own denial holds back a file that is named alone, and nothing holds back a denial.
+	n.run(1, "mir assert photos/small.jpg --type ISSUED_BY", "looks like a file that you have denied", "--yes")
+	n.run(0, "mir assert photos/fake.jpg --type ISSUED_BY --yes", "headline shows only one of your two statements")
+	n.run(0, "mir assert photos/own.jpg --type ISSUED_BY", "warning: photos/own.jpg had an assertion that you revoked")
+	n.run(0, "mir assert photos/wire.jpg --type ISSUED_BY", "warning: photos/wire.jpg is a file that named.test has claimed")
+	n.run(0, "mir assert cut.jpg --type ISSUED_BY", "warning: cut.jpg cannot be compared")
 	n.write("copy.jpg", photo(431, 200, ""))
 	n.run(0, "mir assert a.txt copy.jpg --type NOT_ISSUED_BY", "headline shows only one of your two statements",
 		"copy.jpg looks like ", "which you have claimed")
@@ -88,7 +91,8 @@ func testNamedFilesLookAsAlone(t *testing.T, n *newsroom) {
 	n.write("d.txt", "alike d")
 	n.run(1, "rm -r .mir/runs; touch .mir/runs; mir assert c.jpg d.txt d.txt --type ISSUED_BY --detail-code",
 		"c.jpg: the issuer already has an active", "lacks the file's detail code", "ISSUED_BY  d.txt",
-		"d.txt: the issuer already has an active", "the run's list cannot be written")
+		"d.txt: the issuer already has an active")
+	n.run(0, "mir assertion revoke --run last", "(revoked: 1)")
 }
 
 // testManyNamedFiles counts the requests of a command, and has the node fail during another.

@@ -13,8 +13,18 @@ import (
 
 const (
 	signPhotos = "mir assert photos --type ISSUED_BY "
-	secondLook = "needs a second look"
+	heldByRule = "is held by the saved option"
 )
+
+// atTerminal returns a script that runs a command at a terminal, and types a reply.
+func atTerminal(t *testing.T, reply, command string) string {
+	t.Helper()
+	testtier.Program(t, "script")
+	if runtime.GOOS != "linux" {
+		t.Skip("the flags of script are those of util-linux")
+	}
+	return "echo " + reply + " | script -qec '" + command + "' /dev/null"
+}
 
 // testWiderOptions mistypes and forgets the options of a script, and names its folder in other ways.
 func testWiderOptions(t *testing.T, n *newsroom) {
@@ -22,41 +32,69 @@ func testWiderOptions(t *testing.T, n *newsroom) {
 	n.run(0, signPhotos+"--exclude photos/drafts", "(signed: 1, not selected: 1)")
 	n.run(0, "ln -s photos link; rm .mir/imports.db")
 	for i, slip := range []string{
-		signPhotos + "--exclude draft",
-		signPhotos + "--exclude drafts,raw",
 		signPhotos,
-		signPhotos, // the run that was held back has not become the baseline
+		signPhotos, // the run that was held has not replaced the rules
 		"mir assert ./photos/ --type ISSUED_BY",
 		"mir assert link --type ISSUED_BY",
-		"cd photos; mir assert . --type ISSUED_BY --identity ../.mir/issuer.json --exclude photos/drafts",
 	} {
 		n.write(fmt.Sprintf("photos/%d.txt", i), fmt.Sprint("wider ", i))
-		n.run(1, slip, "drafts/b.txt "+secondLook, "(signed: 1, ", "had --exclude /drafts", "--yes")
+		n.run(1, slip, "drafts/b.txt "+heldByRule, "(signed: 1, ", "photos include --exclude /drafts", "--yes")
 	}
-	n.run(1, "mir assert photos --type METHOD --scope camera", "drafts/b.txt "+secondLook)
-	n.run(1, signPhotos+"--json", `"outcome":"left-out"`, `{"error":"these options may let more through`)
-	n.run(0, signPhotos+"--dry-run", "(would sign: 1, ", "the real run will need a second look")
-	n.run(0, `mir assert "$PWD/photos" --type ISSUED_BY --exclude "$PWD/photos/drafts/"`, "(already signed: 8, not selected: 1)")
+	for range 2 {
+		n.run(1, "mir assert photos --type METHOD --scope camera", "drafts/b.txt "+heldByRule)
+	}
+	n.run(1, signPhotos+"--json", `"outcome":"left-out"`, `{"error":"saved rules have held 1 file"`)
+	n.run(0, signPhotos+"--dry-run", "(already signed: 5, left out: 1)", "the real run will need a yes")
+	n.run(0, `mir assert "$PWD/photos" --type ISSUED_BY --exclude "$PWD/photos/drafts/"`, "(already signed: 5, not selected: 1)")
 
-	// A slip that does no harm tonight would do it on a later night.
-	n.run(1, "mv photos/drafts .; "+signPhotos, "(already signed: 8)")
-	n.run(1, "mv drafts photos; "+signPhotos, secondLook)
+	// A slip that holds no file is no failure, but it does not remove the rule.
+	n.run(0, "mv photos/drafts .; "+signPhotos, "(already signed: 5)")
+	n.run(1, "mv drafts photos; "+signPhotos, heldByRule)
 	if n.claim("wider draft") != nil {
-		t.Fatal("a run has signed a draft without a second look")
+		t.Fatal("a run has signed a draft without a yes")
 	}
-	n.run(0, signPhotos+"--yes", "(signed: 1, already signed: 8)")
-	n.run(0, signPhotos, "(already signed: 9)")
-
-	// The first run after an upgrade has nothing to compare with.
+	n.run(0, signPhotos+"--yes", "(signed: 1, already signed: 5)")
 	n.write("photos/drafts/c.txt", "wider second draft")
-	n.run(0, "rm .mir/sources.json; "+signPhotos+"--exclude drafts", "(already signed: 8, not selected: 1)")
-	n.run(1, signPhotos, secondLook)
+	n.run(0, signPhotos, "(signed: 1, already signed: 6)")
 	n.run(2, "echo damaged > .mir/sources.json; "+signPhotos, "the options of earlier runs cannot be read")
+	n.run(0, "mir assert photos/drafts/c.txt --type NOT_ISSUED_BY; rm .mir/sources.json")
 
+	// The choice of no codes is saved at once, and holds only the files that would get codes.
 	n.write("private/a.jpg", photo(410, 120, ""))
-	n.run(0, "rm .mir/sources.json; mir assert private --type ISSUED_BY --no-content-code", "(signed: 1)")
-	n.write("private/b.jpg", photo(411, 120, ""), "private/c.txt", "wider without codes")
-	n.run(1, "mir assert private --type ISSUED_BY", "(signed: 1, left out: 2)", "had --no-content-code")
+	n.run(0, "mir assert private --type ISSUED_BY", "(signed: 1)")
+	n.write("private/b.jpg", photo(411, 120, ""))
+	n.run(0, "mir assert private --type ISSUED_BY --no-content-code", "(signed: 1, ")
+	n.write("private/c.jpg", photo(412, 120, ""), "private/d.txt", "wider without codes")
+	n.run(1, "mir assert private --type ISSUED_BY", "(signed: 1, already signed: 1, left out: 2)", "--no-content-code")
+}
+
+// testWordsThatCannotBeMeant has the slips of a shell and of a first run.
+func testWordsThatCannotBeMeant(t *testing.T, n *newsroom) {
+	const claim = "mir assert --type ISSUED_BY "
+	n.write("photos/own/a.txt", "words a", "photos/drafts/b.txt", "words b", "photos/drafts/c.txt", "words c",
+		"photos/private/d.txt", "words d", "photos/[2024] old/e.txt", "words e", "photos/.git/f", "words f")
+	for _, slip := range []string{
+		"photos --exclude photos/drafts/*", "photos --exclude photos/drafts photos/private --yes", "photos photos/drafts/*",
+	} {
+		n.run(2, claim+slip, "lies inside the argument photos", "quotation marks")
+	}
+	n.run(2, claim+"photos/*/*.txt --exclude photos/drafts/*", "photos/drafts/c.txt is given twice")
+	n.run(2, claim+"photos --exclude drafts,private", "--exclude drafts,private matches nothing, so nothing was signed")
+	n.run(2, claim+"photos --exclude draft", "--exclude draft matches nothing")
+	n.run(0, atTerminal(t, "n", claim+"photos --exclude draft | tee log"), "matches nothing", "Sign 5 files? [y/N]", "nothing was signed")
+	n.run(0, "test ! -e .mir/sources.json")
+
+	const others = " --exclude photos/private --exclude '[2024] old'"
+	n.run(0, claim+"photos/* --exclude drafts"+others, "(signed: 1, not selected: 3)")
+	n.run(1, claim+"photos/*"+others, "photos/drafts/b.txt "+heldByRule)
+	n.run(0, claim+"photos/*/*.txt --exclude drafts"+others, "(already signed: 1, not selected: 4)")
+	n.run(0, claim+"photos --exclude 'drafts/*' --exclude c.txt --exclude .git --exclude private --exclude '[2024] old/*'",
+		"(already signed: 1, ")
+	n.wantLinks(map[string]string{"words b": "", "words c": "", "words d": "", "words e": ""})
+
+	// The folders above an argument are not compared.
+	n.write("tmp/pictures/g.txt", "words g", "tmp/pictures/tmp/h.txt", "words h")
+	n.run(0, claim+"tmp/pictures --exclude tmp", "(signed: 1, not selected: 1)")
 }
 
 // testNarrowerOptions expects an exclusion to stay, and other narrower options only if the next run
@@ -66,28 +104,30 @@ func testNarrowerOptions(_ *testing.T, n *newsroom) {
 	n.run(0, signPhotos, "(signed: 1)")
 	n.write("photos/drafts/b.txt", "narrower draft", "photos/c.txt", "narrower c", "photos/d.md", "narrower d")
 	n.run(0, signPhotos+"--exclude drafts --include c.txt", "(signed: 1, ")
-	n.run(1, signPhotos+"--include '*.txt' --exclude draft", "drafts/b.txt "+secondLook)
+	n.run(1, signPhotos+"--include '*.txt'", "drafts/b.txt "+heldByRule)
 	n.run(0, signPhotos+"--exclude drafts", "(signed: 1, ")
-	n.run(0, signPhotos+"--exclude drafts")
-	byHand := []string{"--credit Anna", "--include '*.md'", "--no-content-code --yes"}
-	for i, once := range byHand {
+	for i, once := range []string{"--credit Anna", "--include '*.md'", "--include '*.md' --yes"} {
 		n.run(0, signPhotos+"--exclude drafts "+once)
 		n.write("photos/new.txt", fmt.Sprint("narrower new ", i))
 		n.run(0, signPhotos+"--exclude drafts; rm photos/new.txt", "(signed: 1, ")
 	}
-	n.run(1, signPhotos, "drafts/b.txt "+secondLook)
 	n.run(0, signPhotos+"--exclude 'DRAFT*'", "(already signed: 3, ")
 
-	const onlyTexts = signPhotos + "--exclude 'draft*' --include '*.txt'"
+	const onlyTexts = signPhotos + "--exclude drafts --include '*.txt'"
 	n.write("photos/notes.md", "narrower notes")
 	n.run(0, onlyTexts+"; "+onlyTexts)
-	n.run(1, signPhotos+"--exclude 'draft*'", "notes.md "+secondLook)
+	for range 3 { // repeating a wider choice is no yes
+		n.run(1, signPhotos+"--exclude drafts --include '*.md'", "notes.md "+heldByRule)
+	}
 
-	// An exception is confirmed once.
+	// Nobody types an exception by mistake.
 	n.run(0, "mir assertion revoke "+n.claim("narrower a").ID)
-	n.run(1, onlyTexts+" --also-revoked", "a.txt "+secondLook)
-	n.run(0, onlyTexts+" --also-revoked --yes", "(signed: 1, ")
-	n.run(0, onlyTexts+"; "+onlyTexts+" --also-revoked")
+	n.run(0, onlyTexts+" --also-revoked", "(signed: 1, ")
+
+	// A folder on its own keeps its first choice.
+	n.write("own/a.jpg", photo(415, 120, "Anna"), "own/b.jpg", photo(416, 120, "Wire"))
+	n.run(0, "mir assert own --type ISSUED_BY --credit Anna", "(signed: 1, ")
+	n.run(1, "mir assert own --type ISSUED_BY", "b.jpg "+heldByRule+" --credit Anna")
 }
 
 // testOverlappingSources reaches the files that a folder's options leave out in other ways.
@@ -99,120 +139,108 @@ func testOverlappingSources(t *testing.T, n *newsroom) {
 	draft, inner, wire := "overlap draft", "overlap inner draft", photo(450, 120, "Wire")
 	n.write("all/ph/a.txt", "overlap a", "all/ph/drafts/b.txt", draft, "all/ph/2026/drafts/c.txt", inner,
 		"all/ph/wire.jpg", wire)
-	n.run(0, nightly+" ./all/ph; ln -s all/ph link", "(signed: 1, ")
-	n.run(0, `echo "sources: $(grep -c '"source"' .mir/sources.json)."`, "sources: 1.")
-	for i, way := range []string{"all/ph/*", "all/ph/2026", "link/2026", "all", "all/ph/*/*.txt --skip-signed"} {
+	n.run(0, nightly+"; ln -s all/ph link", "(signed: 1, ")
+	for i, way := range []string{"all/ph/*", "link/2026", "all", "all/ph/*/*.txt --skip-signed"} {
 		n.write("all/ph/2026/new.txt", fmt.Sprint("overlap ", i))
-		n.run(1, claim+way, secondLook, "(signed: 1, ", "over all/ph had --exclude drafts", "--yes")
-		n.run(1, claim+way, secondLook)
+		n.run(1, claim+way, heldByRule, "(signed: 1, ", "all/ph include --exclude drafts", "--yes")
+		n.run(1, claim+way, heldByRule)
 	}
-	n.run(0, claim+"all/ph/2026 --dry-run", "the real run will need a second look")
-	n.run(0, claim+"all/ph/2026 --exclude drafts")
 	n.write("all/ph/d.txt", "overlap d")
-	n.run(1, claim+"link/drafts/b.txt all/ph/wire.jpg all/ph/d.txt", "b.txt: it "+secondLook, "wire.jpg: it "+secondLook,
+	n.run(1, claim+"link/drafts/b.txt all/ph/wire.jpg all/ph/d.txt", "b.txt: it "+heldByRule, "wire.jpg: it "+heldByRule,
 		"ISSUED_BY  all/ph/d.txt")
 	n.run(1, "mir assert all/ph/drafts/b.txt all/ph/d.txt --type METHOD --scope camera --json",
-		`{"file":"all/ph/drafts/b.txt","error":"it `+secondLook)
+		`{"file":"all/ph/drafts/b.txt","error":"it `+heldByRule)
+	n.run(1, claim+"all/ph/drafts/b.txt --skip-signed", heldByRule)
 	n.wantLinks(map[string]string{draft: "", inner: "", wire: ""})
 
-	// A part that is signed by hand does not stop the nightly run.
-	n.write("all/ph/2027/e.txt", "overlap e")
-	n.run(0, claim+"all/ph/2027 --credit Anna")
-	n.run(0, nightly, "(signed: 1, ")
+	// A part that is signed by hand does not stop the nightly run, but its exclusions bind that run.
+	n.write("all/ph/2027/e.txt", "overlap e", "all/ph/2027/secret.txt", "overlap secret")
+	n.run(0, claim+"all/ph/2027 --credit Anna --exclude secret.txt")
+	n.run(1, nightly, "(signed: 1, ", "secret.txt "+heldByRule)
+	n.run(0, "rm all/ph/2027/secret.txt; "+nightly)
 
-	// A file that is named alone, a denial and a copy of a finished file need no second look.
-	n.write("all/ph/drafts/f.txt", "overlap f", "all/ph/drafts/g.txt", "overlap g", "all/ph/drafts/h.txt", "overlap h",
-		"all/ph/drafts/i.txt", "overlap i", "all/ph/drafts/j.txt", "overlap j", "all/ph/z.txt", "overlap j")
-	n.run(0, claim+"all/ph/drafts/f.txt; "+claim+"all/ph/drafts/g.txt --skip-signed", "(signed: 1)")
-	n.run(0, "mir assert all/ph/drafts/[hi].txt --type NOT_ISSUED_BY; rm all/ph/drafts/[hi].txt")
+	// A denial and a copy of a finished file are not held.
+	n.write("all/ph/drafts/h.txt", "overlap h", "all/ph/drafts/j.txt", "overlap j", "all/ph/z.txt", "overlap j")
+	n.run(0, "mir assert all/ph/drafts/h.txt --type NOT_ISSUED_BY; rm all/ph/drafts/h.txt")
 	n.run(0, claim+"all/ph/drafts/j.txt all/ph/z.txt --skip-signed", "(signed: 1, duplicate: 1)")
 
-	// A folder is confirmed once.
-	n.run(0, claim+"all/ph/drafts/b.txt all/ph/wire.jpg --yes")
+	// A yes for named files saves nothing. One for a folder holds inside that folder, for the rules of that time.
+	n.run(0, claim+"all/ph/drafts/b.txt --yes")
+	n.run(1, claim+"all/ph/wire.jpg", heldByRule)
 	n.run(0, claim+"all/ph/2026 --yes", "(signed: 1, ")
-	n.write("all/ph/2026/drafts/k.txt", "overlap k")
-	n.run(0, claim+"all/ph/2026", "(signed: 1, ")
-
-	// The first runs after an upgrade only record their options.
-	n.write("all/ph/2026/drafts/l.txt", "overlap l")
-	n.run(0, "rm .mir/sources.json; "+nightly+"; "+claim+"all/ph/2026", "(signed: 1, ")
+	n.write("all/ph/2026/drafts/k.txt", "overlap k", "all/ph/2026/drafts/l.txt", "overlap l", "all/ph/2026/raw/m.txt", "overlap m")
+	n.run(0, claim+"all/ph/2026/drafts/k.txt")
+	n.run(1, claim+"all/ph --exclude raw", "l.txt "+heldByRule)
+	n.run(1, claim+"all/ph/2026", "(signed: 1, ", "m.txt "+heldByRule+" --exclude raw")
 }
 
 func testOverlapAsks(t *testing.T, n *newsroom) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the flags of script are those of util-linux")
-	}
-	testtier.Program(t, "script")
-	answer := func(reply, args string) string {
-		return "echo " + reply + " | script -qec 'mir assert --type ISSUED_BY " + args + "' /dev/null"
-	}
-	n.write("photos/2026/a.txt", "overlap asked a")
+	answer := func(reply, args string) string { return atTerminal(t, reply, "mir assert --type ISSUED_BY "+args) }
+	n.write("photos/2026/a.txt", "overlap asked a", "photos/drafts/c.txt", "overlap asked c")
 	n.run(0, signPhotos+"--exclude drafts; mir assert photos/2026 --type ISSUED_BY")
-	n.write("photos/2026/drafts/b.txt", "overlap asked b", "photos/drafts/c.txt", "overlap asked c",
-		"photos/d.txt", "overlap asked d")
-	n.run(1, answer("n", "photos/2026"), "had --exclude drafts.", "  photos/2026/drafts/b.txt", "nothing was signed")
-	n.run(1, answer("n", "photos/drafts/c.txt photos/d.txt"), "  photos/drafts/c.txt", "[y/N]", "nothing was signed")
+	n.write("photos/2026/drafts/b.txt", "overlap asked b", "photos/d.txt", "overlap asked d")
+	n.run(1, answer("n", "photos/2026"), "include --exclude drafts.", "photos/2026/drafts/b.txt "+heldByRule, "nothing was signed")
+	n.run(1, answer("n", "photos/drafts/c.txt photos/d.txt"), "photos/drafts/c.txt "+heldByRule, "Sign 2 files? [y/N]", "nothing was signed")
 	n.run(0, answer("y", "photos/drafts/c.txt photos/d.txt"), "photos/drafts/c.txt", "To undo this run")
 	n.run(0, answer("y", "photos/2026"), "(signed: 1, already signed: 1)")
-}
+	n.write("photos/2026/drafts/e.txt", "overlap asked e")
+	n.run(0, "mir assert photos/2026 --type ISSUED_BY", "(signed: 1, ")
 
-// testRenamedExclusion expects a second look at all files of a renamed folder, even the newest.
-func testRenamedExclusion(t *testing.T, n *newsroom) {
-	const nightly = signPhotos + "--exclude drafts --exclude 'raw/**' "
-	n.write("photos/a.txt", "renamed a", "photos/drafts/b.txt", "renamed b", "photos/raw/1/c.txt", "renamed c")
-	n.run(0, nightly, "(signed: 1, ")
-	n.write("photos/d.txt", "renamed d", "photos/drafts/e.txt", "renamed e")
-	n.run(0, "mv photos/drafts photos/old; "+nightly+"--dry-run", "the real run will need a second look")
-	n.run(1, nightly, "old/b.txt "+secondLook, "old/e.txt "+secondLook, "(signed: 1, ", "add --exclude /old", "--yes")
-	n.run(1, "rm .mir/imports.db; mkdir photos/drafts; "+nightly, "old/b.txt "+secondLook)
-	n.run(1, "mv photos/old 'photos/[old'; "+nightly, "[old/b.txt "+secondLook)
-	n.run(0, "rmdir photos/drafts; mv 'photos/[old' photos/drafts; "+nightly)
-	n.run(0, "mv photos/drafts photos/old; "+nightly+"--exclude /old", "(already signed: 2, ")
-	n.run(1, "mv photos/raw photos/done; "+nightly+"--exclude /old", "done/1/c.txt "+secondLook)
-	n.wantLinks(map[string]string{"renamed b": "", "renamed c": "", "renamed e": ""})
-	n.run(0, nightly+"--exclude /old --yes", "(signed: 1, ")
-	n.run(0, nightly+"--exclude /old", "(already signed: 3, ")
-	n.run(0, "mv photos moved; mir assert moved --type ISSUED_BY --exclude draft", "--exclude draft matches nothing")
-
-	if runtime.GOOS == "linux" { // the flags of script are those of util-linux
-		testtier.Program(t, "script")
-		const atTerminal = " | script -qec 'mir assert asked --type ISSUED_BY --exclude drafts' /dev/null"
-		n.write("asked/drafts/f.txt", "renamed f")
-		n.run(0, "mir assert asked --type ISSUED_BY --exclude drafts; mv asked/drafts asked/old")
-		n.run(1, "echo n"+atTerminal, "asked/drafts seems to have become asked/old", "  asked/old/f.txt", "nothing was signed")
-		n.run(0, "echo y"+atTerminal, "(signed: 1)")
-		n.run(0, "true"+atTerminal, "(already signed: 1)")
+	// A copy of a fake is held even if it is named alone.
+	n.write("fake.jpg", photo(455, 300, ""), "copy.jpg", photo(455, 180, ""), "own.jpg", photo(456, 120, ""))
+	n.run(0, "mir assert fake.jpg --type NOT_ISSUED_BY")
+	n.run(1, answer("n", "copy.jpg --json > log"), "copy.jpg looks like a file that you have denied", "nothing was signed")
+	n.run(0, answer("y", "copy.jpg"), "To undo this run")
+	if output := n.run(0, answer("n", "own.jpg"), "To undo this run"); strings.Contains(output, "[y/N]") {
+		t.Errorf("an honest file gets a question:\n%s", output)
 	}
 }
 
-// testFinishedDrafts expects the everyday use of an excluded folder to need no second look.
+// testRenamedExclusion expects a new folder to be held if an excluded one is gone, whatever files it has.
+func testRenamedExclusion(t *testing.T, n *newsroom) {
+	const (
+		nightly = signPhotos + "--exclude drafts --exclude 'raw/*.txt' "
+		doubted = "is in a new folder that may be the excluded folder photos/"
+	)
+	n.write("photos/a.txt", "renamed a", "photos/drafts/b.txt", "renamed b", "photos/raw/c.txt", "renamed c")
+	n.run(0, nightly, "(signed: 1, ")
+	n.write("photos/d.txt", "renamed d", "photos/drafts/b.txt", "renamed and edited b")
+	n.run(0, "mv photos/drafts photos/old; "+nightly+"--dry-run", "the real run will need a yes")
+	n.run(1, nightly, "old/b.txt "+doubted+"drafts", "(signed: 1, ", "--exclude /old", "--yes")
+	n.write("photos/later/e.txt", "renamed e")
+	n.run(1, "rm .mir/imports.db; mkdir photos/drafts; "+nightly, "old/b.txt "+doubted, "(signed: 1, ")
+	n.run(1, "mir assert photos/old/b.txt --type ISSUED_BY", doubted)
+	n.run(1, "mv photos/old 'photos/[old'; "+nightly, "[old/b.txt "+doubted)
+	n.run(0, "rmdir photos/drafts; mv 'photos/[old' photos/drafts; "+nightly)
+	n.run(0, "mv photos/drafts photos/old; "+nightly+"--exclude /old", "(already signed: 3, ")
+	n.run(1, "mv photos/raw photos/done; "+nightly+"--exclude /old", "done/c.txt "+doubted+"raw")
+	n.wantLinks(map[string]string{"renamed and edited b": "", "renamed c": ""})
+	n.run(0, atTerminal(t, "y", signPhotos+"--exclude /old"), "done/c.txt "+doubted, "(signed: 1, ")
+	n.write("photos/done/f.txt", "renamed f")
+	n.run(0, signPhotos+"--exclude /old", "(signed: 1, ")
+}
+
+// testFinishedDrafts expects the everyday use of an excluded folder to need no yes.
 func testFinishedDrafts(t *testing.T, n *newsroom) {
 	const nightly = signPhotos + "--exclude drafts --exclude '*.tmp'"
-	n.write("photos/2026/a.txt", "finished a", "photos/a.tmp", "finished scrap", "photos/drafts/b.txt", "finished b",
+	n.write("photos/2026/a.txt", "finished a", "photos/in/a.tmp", "finished scrap", "photos/drafts/b.txt", "finished b",
 		"photos/drafts/story/c.txt", "finished c", "photos/drafts/d.txt", "finished d")
 	n.run(0, nightly, "(signed: 1, ")
 	for _, change := range []string{
-		"rm a.tmp; mv drafts/b.txt 2026",
-		"mv drafts/story .",
+		"mv drafts/b.txt 2026",
+		"mv drafts/story .; mv in out",
 		"mkdir 2027; mv drafts/d.txt 2027",
 		"echo finished e > drafts/e.txt; echo finished f > f.txt",
+		"cd ..; cp -r photos checkout; rm -r photos; mv checkout photos; mkdir photos/2028; echo finished g > photos/2028/g.txt",
 		"mv drafts/e.txt 2026; rmdir drafts",
-		"mkdir drafts; cp 2026/a.txt drafts; echo finished g > g.txt",
+		"mkdir -p day1/drafts; cp 2026/a.txt day1/drafts; echo finished h > day1/h.txt",
+		"rm -r day1/drafts; mkdir -p day2/drafts day2/final; echo finished i > day2/final/i.txt",
 	} {
 		output := n.run(0, "(cd photos; "+change+"); "+nightly, "(signed: 1, ")
 		if strings.Contains(output, "warning") {
 			t.Errorf("after %s, the run prints:\n%s\nwant no warning", change, output)
 		}
 	}
-	// This cannot be told from a renamed folder whose files have all been replaced.
-	const warning = "the excluded folder photos/drafts is gone"
-	n.run(0, "(cd photos; rm -r drafts; mkdir 2028; echo finished h > 2028/h.txt); "+nightly+" --dry-run", warning)
-	n.run(0, nightly+" --json", warning)
-	if n.claim("finished h\n") == nil {
-		t.Error("the run that warned has not signed the new folder's file")
-	}
-	n.run(0, "mkdir photos/drafts; echo finished i > photos/drafts/i.txt; "+nightly)
-	n.run(0, "rm -r photos/drafts; mkdir photos/2029; "+nightly, warning, "(already signed: 8)")
 }
 
 // testFilesWithoutCodes expects runs to respect that a file was named with --no-content-code.
@@ -225,8 +253,9 @@ func testFilesWithoutCodes(_ *testing.T, n *newsroom) {
 	n.run(0, "mir assert photos/[bc].jpg"+private)
 	n.run(0, "mir assert photos/d.jpg --skip-signed"+private)
 	n.run(0, "mir assert photos/e.jpg --dry-run"+private)
-	n.run(0, signPhotos+"--detail-code", "(signed: 1, already signed: 4)")
+	n.run(0, "rm -r .mir/no-codes; "+signPhotos+"--detail-code", "(signed: 1, already signed: 4)")
 	n.run(0, "rm .mir/imports.db; mir assert photos --type METHOD --scope camera", "(signed: 5)")
+	n.run(0, "mir assert photos/b.jpg --type LICENSED_TO --scope Anna", "photos/b.jpg gets no codes")
 	n.run(0, "mir assertion match photos/e.jpg --dry-run", "is complete")
 	n.run(0, "mir assertion match photos/a.jpg", "filled in: content code")
 	n.run(0, signPhotos+"--detail-code", "(codes added: 1, already signed: 4)")
@@ -240,9 +269,11 @@ func testFilesWithoutCodes(_ *testing.T, n *newsroom) {
 	n.run(0, "mir assert mixed/copy.jpg"+private)
 	n.run(0, "mir assert mixed --type ISSUED_BY", "(already signed: 1, held back: 1)")
 
-	// The changelog's step saves the choice for a file that is already signed.
-	n.run(0, "rm -r .mir/no-codes; mir assert photos/b.jpg photos/c.jpg photos/d.jpg --skip-signed"+private)
-	n.run(0, signPhotos+"--detail-code", "(already signed: 5)")
+	// A run sends a mark that only this machine has.
+	n.write("late/f.jpg", photo(468, 400, ""))
+	n.run(0, "mir assert late --type ISSUED_BY --no-content-code")
+	n.run(0, `touch ".mir/no-codes/$(mir hash late/f.jpg | cut -c1-64)"; mir assert late --type ISSUED_BY --yes`, "(already signed: 1)")
+	n.run(0, "rm -r .mir/no-codes; mir assert late --type ISSUED_BY", "(already signed: 1)")
 }
 
 func testWiderOptionsOnASite(_ *testing.T, n *newsroom) {
@@ -256,25 +287,24 @@ func testWiderOptionsOnASite(_ *testing.T, n *newsroom) {
 
 	// The statement about the shared picture would publish the address of the closed article.
 	n.publish("/sitemap.xml", sitemapOf("/members/1", "/a", "/b"), "/other.xml", sitemapOf("/a"))
-	n.run(1, signSite, "/wire.jpg "+secondLook, "/closed.jpg "+secondLook, "/shared.jpg "+secondLook, "(signed: 1, ")
-	n.run(1, "mir assert http://$DOMAIN/other.xml --type ISSUED_BY --delay 0s", "/wire.jpg "+secondLook)
-	n.run(0, signSite+options, "(signed: 1, ")
+	n.run(1, signSite, "/wire.jpg "+heldByRule, "/members/1 "+heldByRule, "(signed: 2, ")
+	n.run(1, "mir assert http://$DOMAIN/other.xml --type ISSUED_BY --delay 0s", "/wire.jpg "+heldByRule)
+	n.run(0, signSite+options, "(already signed: 3, ")
 	n.wantLinks(map[string]string{photo(422, 120, ""): "", photo(423, 120, ""): "", photo(424, 120, ""): "/b"})
 }
 
 func testWiderOptionsAsk(t *testing.T, n *newsroom) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the flags of script are those of util-linux")
-	}
-	testtier.Program(t, "script")
-	const mistyped = " | script -qec '" + signPhotos + "--exclude draft' /dev/null"
 	n.write("photos/a.txt", "asked a", "photos/drafts/b.txt", "asked draft")
 	n.run(0, signPhotos+"--exclude drafts")
+
+	// A slip that holds nothing asks nothing, and keeps the rule.
+	n.run(0, "mv photos/drafts .; "+atTerminal(t, "y", signPhotos)+"; mv drafts photos", "(already signed: 1)")
 	n.write("photos/c.txt", "asked c")
 	for range 2 {
-		n.run(1, "echo n"+mistyped, "had --exclude drafts, and this one has --exclude draft.", "let 1 file through",
-			"  photos/drafts/b.txt", "Sign 2 files? [y/N]", "nothing was signed")
+		n.run(1, atTerminal(t, "n", signPhotos+"--exclude draft"), "--exclude draft matches nothing",
+			"photos/drafts/b.txt "+heldByRule+" --exclude drafts", "Sign 2 files? [y/N]", "nothing was signed")
 	}
-	n.run(0, "echo y"+mistyped, "(signed: 2, already signed: 1)")
-	n.run(0, "true"+mistyped, "(already signed: 3)")
+	n.run(0, atTerminal(t, "y", signPhotos+"--exclude draft"), "(signed: 2, already signed: 1)")
+	n.write("photos/drafts/d.txt", "asked d")
+	n.run(0, signPhotos+"--exclude draft", "(signed: 1, ")
 }

@@ -246,7 +246,7 @@ func testFirstRunAsks(t *testing.T, n *newsroom) {
 	// Codes that were lost are public too, so the question counts the files that get only those.
 	const withDetail = " | script -qec 'mir assert old --type ISSUED_BY --detail-code' /dev/null"
 	n.write("old/c.jpg", photo(382, 400, ""))
-	n.run(0, "mir assert old/c.jpg --type ISSUED_BY --no-content-code; rm -r .mir/no-codes")
+	n.run(0, `mir assert --hash "$(mir hash old/c.jpg | cut -c1-64)" --type ISSUED_BY`)
 	n.run(1, "echo n"+withDetail, "Add codes to 1 file that you have signed before? [y/N]")
 	n.write("old/d.jpg", photo(383, 120, ""))
 	n.run(1, "echo n"+withDetail, "Sign 1 file, and add codes to 1 file that you have signed before? [y/N]")

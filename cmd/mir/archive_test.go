@@ -47,6 +47,8 @@ func TestArchives(t *testing.T) {
 		{"finished", testFinishedDrafts},
 		{"tokens", testTokensInAFeed},
 		{"uncoded", testFilesWithoutCodes},
+		{"words", testWordsThatCannotBeMeant}, {"honest", testHonestJobs}, {"makers", testRunsOfOthers},
+		{"released", testFilesOfTheRelease},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
@@ -85,7 +87,7 @@ func testArchiveGuide(t *testing.T, n *newsroom) {
 	rest := n.run(0, script)
 	for _, want := range []string{
 		"photos/2024/summit.jpg, credited to Wire", "(would sign: 3)", "(would sign: 1, not selected: 2)", "(signed: 1, not selected: 2)",
-		"To undo this run", "ACCEPT", "(would sign: 2, not selected: 2)", "(signed: 2, not selected: 2)", "(signed: 1)", "(would revoke: 1)", "(revoked: 1)",
+		"To undo this run", "1 valid, 0 invalid", "(would sign: 2, not selected: 2)", "(signed: 2, not selected: 2)", "(signed: 1)", "(would revoke: 1)", "(revoked: 1)",
 	} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
@@ -104,8 +106,7 @@ func testFolder(t *testing.T, n *newsroom) {
 	old, plain := photo(10, 300, ""), photo(11, 300, "")
 	n.write("in/old.jpg", old, "in/a/Plain.JPG", plain, "in/a/twin.jpg", plain, "in/empty.jpg", "", "in/report.txt", "A report",
 		"in/.hidden/a.txt", "hidden", "in/Thumbs.db", "thumbnails", "in/cut.jpg", photo(12, 300, "")[:900], "copy.jpg", photo(10, 180, ""))
-	n.run(0, `ln -s ../desk.key in/link; mir assert in/old.jpg --type ISSUED_BY --no-content-code --link https://$DOMAIN/old`)
-	n.run(0, "rm -r .mir/no-codes") // as if the codes were missing because an answer was lost
+	n.run(0, `ln -s ../desk.key in/link; mir assert --hash "$(mir hash in/old.jpg | cut -c1-64)" --type ISSUED_BY --link https://$DOMAIN/old`)
 	n.wantLinks(map[string]string{old: "/old"})
 	n.run(0, `mir assert in --type ISSUED_BY --include '*.{png,jpg}' --exclude '/a/tw*' --exclude 'c?t.*' --dry-run`,
 		"in/a/Plain.JPG", "(would sign: 1, would add codes: 1, not selected: 4, left out: 1)")
@@ -113,7 +114,7 @@ func testFolder(t *testing.T, n *newsroom) {
 		"(would sign: 1, would add codes: 1, not selected: 2, left out: 2)", "not on your verified domain")
 	n.run(1, "mir assert in --type ISSUED_BY", "(signed: 2, codes added: 1, duplicate: 1, left out: 2, failed: 1)", "in/empty.jpg is empty",
 		"in/link is a symbolic link", "in/cut.jpg: it cannot be compared")
-	n.run(0, "mir assert in --type ISSUED_BY --include cut.jpg --no-content-code --yes", "(signed: 1, ", "cannot recognise copies")
+	n.run(0, "mir assert in/cut.jpg --skip-signed --type ISSUED_BY --no-content-code", "(signed: 1)", "cannot recognise copies")
 	output := n.run(0, `mir assert in --type ISSUED_BY --exclude "$PWD/in/a" --exclude draftz --dry-run`,
 		"in/a/ is excluded", "--exclude draftz matches nothing")
 	if strings.Count(output, "matches nothing") != 1 {
@@ -133,9 +134,9 @@ func testFolder(t *testing.T, n *newsroom) {
 	n.write("in/report.txt", "A longer report")
 	n.run(0, "mir assert in/old.jpg in/report.txt --type ISSUED_BY --skip-signed", "(signed: 1, already signed: 1)")
 
-	n.run(2, "mir assertion revoke --run yesterday", "The latest runs are: 20")
-	const first = `--run "$(ls .mir/runs | sed -n '1s/.txt//p')"`
-	runs := strings.Fields(n.run(0, "ls .mir/runs | sed 's/.txt$//'"))
+	n.run(2, "mir assertion revoke --run yesterday", "2 statements from in, ", "mir issuer runs")
+	runs := runID.FindAllString(n.run(0, "ls .mir/runs"), -1)[1:]
+	first := "--run " + runs[0]
 	n.run(0, "mir assertion revoke --run last --dry-run", "from the run "+runs[len(runs)-1]+".")
 	n.run(0, "mir assertion revoke --run last --dry-run --json", `"run":"`+runs[len(runs)-1]+`"`)
 	n.run(0, "mir assertion revoke "+first, "(revoked: 2)", "from the run "+runs[0]+".")

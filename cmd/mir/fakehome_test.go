@@ -322,7 +322,11 @@ func (h *fakeHome) assertAll(_ *http.Request, body []byte) (int, string) {
 		status, answer := h.take(write.Assertion)
 		if status == http.StatusCreated {
 			s := h.said[len(h.said)-1]
-			answer = fmt.Sprintf(`{"proven":{"assertion":%s,"proof":{"record":%q,"receipt":"x","issuer":"y","issuerReceipt":"z"}}}`, s.object(), s.Raw())
+			if write.Assertion.DisplayName == "liar" {
+				s = h.said[0]
+			}
+			answer = fmt.Sprintf(`{"lookup":"https://look.test/assertions?hash=%x","proven":{"assertion":%s,"proof":{"record":%q,"receipt":"x","issuer":"y","issuerReceipt":"z"}}}`,
+				s.Payload.Artifact, s.object(), s.Raw())
 		}
 		results = append(results, fmt.Sprintf(`{"index":%d,"status":%d,%s`, i, status, answer[1:]))
 	}

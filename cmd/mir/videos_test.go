@@ -60,7 +60,7 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	n.viewerSees(t, "fakes/fake.mp4 -vf hflip", denied, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4 -vf crop=108:192", "This may be a different video")
 
-	n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published",
+	n.run(0, publishInDetail+"genuine.mp4 --yes", "detailed frame codes are published",
 		"genuine.mp4 differs from the similar video that you have denied")
 	n.viewerSees(t, "genuine.mp4", published, "six frames", "A change to the picture that lasts up to",
 		"who video.test uses the name", "search The search")
@@ -102,5 +102,5 @@ func TestAHeldBackVideoGetsNoAdviceThatOnlyHelpsPictures(t *testing.T) {
 	n.run(0, "mkdir own; "+video+"life=s=12x12:r=2:seed=1,scale=96:96 fake.mp4; "+
 		video+"life=s=12x12:r=2:seed=2,scale=96:96 own/clip.mp4")
 	n.run(0, "mir assert fake.mp4 --type NOT_ISSUED_BY")
-	n.run(0, "mir assert own --type ISSUED_BY --dry-run", "if it is yours, name it alone\n")
+	n.run(0, "mir assert own --type ISSUED_BY --dry-run", "if it is yours, name it alone and add --yes\n")
 }

@@ -77,7 +77,8 @@ var tour = []step{
 	{line: "link status --user anna --api-key-file all.key"},
 	{line: "link list --api-key-file all.key"},
 	{line: "link end --user anna --api-key-file all.key", exit: 1},
-	{line: "events undo --run last --yes"},
+	{line: "issuer runs"},
+	{line: "events undo --run last --yes --api-key-file all.key"},
 	{line: "issuer events export-key exported.pem"},
 	{line: "issuer events export-secret exported.txt"},
 	{line: "issuer events rotate", once: true},
@@ -223,10 +224,13 @@ func TestALostAnswerLosesNothing(t *testing.T) {
 		lost := trouble{status: http.StatusGatewayTimeout, delivered: true, always: true}
 		lost.except = []string{"/api-key", "/node"} // without these answers, the command would send nothing
 		lostPosts, lostDeletes := lost, lost
+		lost.except = append(lost.except, "/assertions/check", "/issuers/"+d.values["ISSUER"]+"/sources")
+		lostWrites := lost
+		lostWrites.method = http.MethodPost
 		lostPosts.method = http.MethodPost
 		lostDeletes.method = http.MethodDelete
 
-		d.expect(lostPosts, "assert a.txt --type ISSUED_BY", 0, "To verify the receipt")
+		d.expect(lostWrites, "assert a.txt --type ISSUED_BY", 0, "To verify the receipt")
 		d.expect(lost, "assert folder/b.txt --type ISSUED_BY", 3, "504")
 		again := d.expect(noTrouble, "assert folder/b.txt --type ISSUED_BY", 1, "Its receipt is in")
 		d.keep(`RECEIPT=\S+\.json`, again.messages)

@@ -33,8 +33,10 @@ func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
 		lost := trouble{status: http.StatusGatewayTimeout, delivered: true, method: http.MethodPost}
 		lostBatch := lost
 		lostBatch.path = "/assertions/batch"
+		heldBatch := held
+		heldBatch.path = lostBatch.path
 		silent := trouble{hold: true, always: true}
-		silentWrites := trouble{hold: true, always: true, delivered: true, method: http.MethodPost}
+		silentWrites := trouble{hold: true, always: true, delivered: true, path: lostBatch.path}
 		for _, c := range []struct {
 			trouble        trouble
 			line           string
@@ -49,11 +51,12 @@ func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
 			{busy, "watch", 0, "", "interrupted"},
 			{busy, "claim sign --key domain.pem", 3, "mir: interrupted", "is empty"},
 			{busy, "events send -", 3, "mir: interrupted", "is empty"},
-			{held, "assert a.txt --type ISSUED_BY", 3, "may have carried out", "migrate"},
+			{heldBatch, "assert a.txt --type ISSUED_BY", 3, "may have carried out", "migrate"},
 			{held, "claim submit claims.ndjson --node $PROXY", 3, "may have carried out", "does not answer"},
 			{held, "issuer api-key rotate $KEY --use", 3, "The old key still works", "does not answer"},
 			{busyDeletes, "issuer api-key rotate $KEY --use", 3, "has already carried out", "may have"},
-			{lost, "assert c.txt --type ISSUED_BY --retry-for 0", 0, "has had it since", "+0000"},
+			{lostBatch, "assert c.txt --type ISSUED_BY", 0, "has had it since", "+0000"},
+			{lostBatch, "assert c.txt --type INTENT --retry-for 0", 0, "To undo this run", "mir:"},
 			{lostBatch, "assert folder --type ISSUED_BY --retry-for 0", 3, "may have carried out", "no files"},
 			{lostBatch, "assertion revoke --run last --retry-for 0", 3, "same command again", "no files"},
 			{silent, "claim list --domain $DOMAIN --node $PROXY --retry-for 2s", 3, "does not answer", "trying again"},

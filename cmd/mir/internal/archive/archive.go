@@ -1,9 +1,9 @@
-// Package archive signs all files in folders and on websites, and undoes such a run. `mir assert` and
-// `mir assertion revoke --run` use it.
+// Package archive signs named files, and all files in folders and on websites, and undoes such a run.
+// `mir assert` and `mir assertion revoke --run` use it.
 //
 // A run works on batches of about 100 files, and prepares the next ones while it sends one:
 //
-//  1. A source finds the files (folder.go, site.go), and which of them are sizes of one picture
+//  1. A source finds the files (walk.go, site.go), and which of them are sizes of one picture
 //     (sidecar.go, pictures.go). Unchanged files are neither read nor downloaded again (cache.go).
 //  2. The others are hashed, each picture is chosen by all its credits (whose.go), and the home node says
 //     which files are signed already (prepare.go). A file that needs a write is read again, unless
@@ -15,13 +15,14 @@
 //  6. The assertions are sent, and then their codes (home.go). After a crash, the next run learns
 //     from the home what is missing, and fetches the receipts that were not saved (receipts.go).
 //
-// At a terminal, a first run begins with a dry run, and asks whether to go on (review.go). Options
-// that let more through than the source's earlier ones (baseline.go) need a second look too. In a
-// script, such a run publishes only what the earlier options allow (secondlook.go). The same goes
-// for a file that the options of another folder around it leave out (overlap.go), and for an
-// excluded folder that has been renamed (renamed.go).
+// A command does what its words say, unless they cannot be meant (arguments.go) or a saved rule forbids it.
+// Each folder and website keeps its options as rules (sources.go, recall.go), and the home has a copy
+// (homecopy.go). [rulebook.heldBy] applies them, and only a yes lifts one (held.go). At a terminal, a dry run
+// first finds out whether there is anything to ask (agree.go).
 //
-// Several files that the user has named take the same steps, without the cache (named.go).
+// Files that the user has named take the same steps, without the cache (named.go).
+//
+// The home lists each run's assertions under the run's ID, so that any machine can undo it (undo.go).
 //
 // The home alone says what is signed. The cache saves work and remembers earlier articles, and can
 // be deleted.
@@ -30,8 +31,10 @@ package archive
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -52,13 +55,13 @@ const (
 	batchesAhead = 1
 )
 
-// Signer reads files and signs statements as `mir assert` does for a single file. Read is called from
-// several goroutines.
+// Signer reads files and signs statements. Read is called from several goroutines.
 type Signer interface {
 	// Read hashes the file at a path. name is what the file is called, which may differ for a download.
 	Read(path, name string) (*Facts, error)
-	// Assertion returns the body of a new assertion, and its ID.
-	Assertion(name string, article Article, facts *Facts) (body any, id string, err error)
+	// Assertion returns the body of a new assertion, and its ID. If mark is set, the body has the home
+	// remember that the file gets no codes.
+	Assertion(name string, article Article, facts *Facts, mark bool) (body any, id string, err error)
 	// Redate returns the body that supersedes an assertion with one that has the article's date,
 	// and the new ID.
 	Redate(old string, article Article) (body any, id string, err error)
@@ -72,6 +75,10 @@ type Account struct {
 	Folder string      // of the issuer's files, which also takes the cache, the runs and the receipts
 	Home   *cli.Client // with the API key
 	Signer Signer
+	// KeepsRuns means that the home keeps runs, saved rules and marks. Earlier releases do not.
+	KeepsRuns bool
+	// NoNames keeps the names of files and sources from the home, and so also the copy of the rules.
+	NoNames bool
 }
 
 // Options say what a run signs.
@@ -91,7 +98,7 @@ type Options struct {
 	AsIs          bool     // sign empty files and placeholders too
 	AddDates      bool     // replace the claims that lack their article's date
 	FailOnHeld    bool     // end with exit code 1 if a file is held back for the first time
-	Yes           bool     // do not ask before a first run, and accept options that let more through
+	Yes           bool     // ask nothing, and lift the saved rules that the options do not repeat
 	DryRun        bool
 }
 
@@ -126,9 +133,11 @@ type file struct {
 	bytes    int64                       // how many have to be read
 	download func(context.Context) error // nil for a local file
 
-	realPath   string         // absolute, without symbolic links; "" unless it is a local file
-	source     *baseline      // of its folder; nil if the file itself was named
-	ruledOutBy []*knownFolder // the other folders whose options leave it out
+	realPath string  // absolute, without symbolic links; "" unless it is a local file
+	argument string  // the folder or the list through which it was found; "" if the file itself was named
+	top      string  // the real path of that folder, or of the named file
+	heldBy   []*rule // the saved rules that forbid what the run would publish
+	isMarked bool    // this machine has the choice of no codes for it
 
 	status  client.FileStatus
 	sameAs  *file      // the earlier file of its batch that has the same bytes, or nil
@@ -137,6 +146,9 @@ type file struct {
 	created bool       // this run has signed it
 	settled bool       // its outcome has been reported
 }
+
+// isNamed reports whether the file itself is an argument.
+func (f *file) isNamed() bool { return f.argument == "" }
 
 // run is one run of `mir assert` over folders and websites, or over named files.
 type run struct {
@@ -147,27 +159,44 @@ type run struct {
 	journal *journal
 	home    *home
 	named   *namedOutput  // nil in a run over folders and websites
+	isAlone bool          // it has a single named file
 	cores   chan struct{} // has a value for each file that is being read or coded
 
-	listed   approval   // what a dry run would publish
-	isTrial  bool       // it is a dry run that decides what the real run may publish
-	approved approval   // what a person or the earlier options allow, or nil if there is no such limit
-	widened  []widening // the sources whose new options nobody has confirmed
-
-	history
-	conflicts   conflicts // so far
-	isConfirmed bool      // a person or --yes has accepted the conflicts
+	rules    *rulebook
+	held     heldFiles
+	listed   approval // what a dry run would publish
+	isTrial  bool     // it is a dry run that decides what the real run may publish
+	approved approval // what a person has confirmed, or nil if there is no such limit
 
 	recordingsMentioned sync.Once
 	genuineSuggested    sync.Once
+	markMissed          sync.Once
 }
 
-func newRun(cmd *cobra.Command, o Options, c *cache) *run {
-	return &run{
-		Options: o, cmd: cmd, cache: c, home: newHome(cmd, o.Home),
-		journal: &journal{folder: o.Folder, issuer: o.Issuer},
-		listed:  approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)), isConfirmed: o.Yes,
+// newRun returns a run with a new ID. names are those of its arguments, for the list of runs.
+func newRun(cmd *cobra.Command, o Options, c *cache, names []string) *run {
+	j := &journal{folder: o.Folder, issuer: o.Issuer, id: client.NewRunID(), source: describeSources(names)}
+	node := *o.Home
+	node.Run = j.id
+	if !o.NoNames {
+		node.RunSource = j.source
 	}
+	return &run{
+		Options: o, cmd: cmd, cache: c, home: newHome(cmd, &node), journal: j, rules: new(rulebook),
+		held:   heldFiles{reasons: map[string]string{}, by: map[*savedSource]map[string]bool{}},
+		listed: approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
+	}
+}
+
+// describeSources names the first of a run's sources, and counts the others.
+func describeSources(names []string) string {
+	switch {
+	case len(names) == 0 || names[0] == "":
+		return ""
+	case len(names) == 1:
+		return cli.Printable(names[0])
+	}
+	return fmt.Sprintf("%s and %d more", cli.Printable(names[0]), len(names)-1)
 }
 
 // A source passes its files to found, until that fails. It passes those of one picture together.
@@ -179,26 +208,34 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err := o.compile(); err != nil {
 		return err
 	}
+	if err := checkArguments(args, len(o.Exclude) > 0); err != nil {
+		return err
+	}
 	c, err := openCache(o.Folder)
 	if err != nil {
 		return err
 	}
 	defer func() { err = cli.JoinCleanup(err, c.close()) }()
-	r := newRun(cmd, o, c)
+	names := make([]string, len(args))
+	for i, arg := range args {
+		names[i] = cmp.Or(siteOf(arg), sourceOf(o.Folder, arg))
+	}
+	r := newRun(cmd, o, c, slices.Compact(names))
+	sources, err := r.sourcesOf(args)
+	if err != nil {
+		return err
+	}
 	first := r.firstSources(args)
-	if err := r.agree(args, len(first) > 0); err != nil {
+	sourcesOf := func(trial *run) ([]source, error) { return trial.sourcesOf(args) }
+	if err := r.agree(args, sourcesOf, len(first) > 0); err != nil {
 		return err
 	}
 	r.report = newReport(cmd, o.DryRun)
 	r.report.failOnHeld = o.FailOnHeld
 	defer r.report.stop()
-	sources, err := r.sourcesOf(args)
-	if err != nil {
-		return err
-	}
 	r.warnOfMissingCodes()
 	err = r.signAll(sources)
-	if err == nil && (o.DryRun || len(first)+len(r.widened) > 0) { // a nightly run often has nothing to exclude
+	if err == nil && (o.DryRun || len(first)+len(r.held.reasons) > 0) { // a nightly run often has nothing to exclude
 		r.warnOfUnmatched()
 	}
 	if !o.DryRun && r.report.count(signed)+r.report.count(signedBefore) > 0 {
@@ -207,13 +244,12 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err = cmp.Or(err, r.journal.close(err == nil)); err == nil && !o.DryRun {
 		err = cmp.Or(r.recoverReceipts(), c.put(r.report.newlyHeld))
 	}
-	if o.DryRun && r.needsSecondLook() {
-		r.report.note("warning: these options may let more through than the earlier ones, so the real run will need "+
-			"a second look. %s", r.describeEarlierOptions())
+	if o.DryRun && !o.Yes && len(r.held.reasons)+len(r.rules.unmatched) > 0 {
+		r.report.note("warning: the real run will need a yes, at a terminal or with --yes.")
 	}
 	ended := r.report.finish(r.journal, err)
 	if err == nil {
-		return cmp.Or(r.concludeSecondLook(), ended)
+		return cmp.Or(r.concludeRules(), ended)
 	}
 	return ended
 }

@@ -13,9 +13,6 @@ import (
 	"mirnode/protocol"
 )
 
-// DateReason is the reason with which a run replaces a statement in order to add its date.
-const DateReason = "Added the date of publication"
-
 // Article is the page on which a file was published. It is the zero value for a file in a folder.
 type Article struct {
 	URL string `json:"url"` // it tells articles apart, and may contain a subscriber's token

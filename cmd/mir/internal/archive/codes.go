@@ -25,7 +25,7 @@ func (r *run) plan(f *file) *signing.Plan {
 	plan := &signing.Plan{
 		MediaType: f.cached.Facts.Type, Type: r.Type, Consent: r.Consent, Published: signing.PublishedIn(&f.status),
 	}
-	if r.staysWithoutCodes(f) {
+	if f.staysWithoutCodes() {
 		plan.Consent = signing.Consent{}
 	}
 	return plan
@@ -47,7 +47,7 @@ func (r *run) missingRecords(f *file) (records []signing.Record) {
 
 // code computes the codes that a file needs, unless the cache has them.
 func (r *run) code(ctx context.Context, f *file) error {
-	if r.wouldClaimUnseen(f) {
+	if r.wouldClaimUnseen(f) && !r.isAlone {
 		return errors.New("it cannot be compared with the files that you have denied, because you have named it " +
 			"with --no-content-code (to sign it anyway, name it alone with that flag)")
 	}
@@ -101,8 +101,12 @@ func (r *run) prepareSearch(ctx context.Context, f *file, scanned *scan.File) er
 		f.uncoded = err
 	case err != nil && r.Type == protocol.IssuedBy && f.status.Assertion == "":
 		// An archive also holds the fakes that a newsroom has corrected, so nothing is claimed unseen.
-		return fmt.Errorf("it cannot be compared with the files that you have denied (to sign it anyway, name "+
-			"it alone): %w", err)
+		if !r.isAlone {
+			return fmt.Errorf("it cannot be compared with the files that you have denied (to sign it anyway, name "+
+				"it alone): %w", err)
+		}
+		f.named.warn(f.name, "cannot be compared with the files that you have denied")
+		f.uncoded = err
 	case err != nil:
 		f.uncoded = err
 	case own.Bits == 0 || !own.Blank():

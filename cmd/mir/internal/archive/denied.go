@@ -33,7 +33,7 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 	defer f.discardDownload()
 	s := &f.status
 	picture, err := r.pictureToCompare(ctx, f)
-	if err != nil {
+	if err != nil && !r.isAlone {
 		return fmt.Errorf("it cannot be compared with the files that it resembles: %w", err)
 	}
 	s.Claims = slices.DeleteFunc(s.Claims, func(claim client.RelatedAssertion) bool {
@@ -51,26 +51,25 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 	case i < 0 && len(undecided) > 0 && undecided[0].Distance <= sameCodeBits:
 		// A document has too little detail for a strong match, so even a plain copy is only
 		// possibly related.
-		advice := "if it is yours, name it alone"
+		advice := "; if it is yours, name it alone and add --yes"
 		if !media.IsVideo(f.cached.Facts.Type) { // only pictures are compared here
 			advice += ", or give that denial a detail code: " + CodesCommand(r.cmd, "FAKE", signing.Detail)
 		}
-		r.settle(f, heldBack, fmt.Sprintf("cannot be told from a file that you have denied (%s); %s",
-			undecided[0].ID, advice))
-		return nil
+		s.Opposite = nil
+		r.holdDenied(f, "cannot be told from a file that you have denied ("+undecided[0].ID+")", advice)
 	case i < 0:
 		if len(undecided) > 0 {
 			f.warning = "may be related to a file that you have denied (" + undecided[0].ID + ")"
 		}
 		s.Opposite = nil
 	case shown[i].Match == position.MatchDiffers:
-		command := cli.Suggested(r.cmd, "mir assert FILE --type ISSUED_BY")
+		command := cli.Suggested(r.cmd, "mir assert FILE --type ISSUED_BY --yes")
 		if r.Consent.Detail {
 			command += " --detail-code" // without it, copies of the fake would match this picture too
 		}
-		r.settle(f, heldBack, fmt.Sprintf("looks like a file that you have denied (%s), but differs from it; if it "+
-			"is yours, name it alone: %s", shown[i].Assertion.ID, command))
-		return nil
+		s.Opposite = nil
+		r.holdDenied(f, "looks like a file that you have denied ("+shown[i].Assertion.ID+"), but differs from it",
+			"; if it is yours, name it alone: "+command)
 	default:
 		s.Opposite = &client.RelatedAssertion{ID: shown[i].Assertion.ID, Similar: shown[i].File}
 	}
@@ -127,22 +126,6 @@ func isOfSameSeries(a client.RelatedAssertion, result detail.Result) bool {
 // shownOf returns the statements about similar files that a reader would get a sentence for.
 func shownOf(matches []client.Match) []*position.Said {
 	return position.Weigh(position.Evidence{Lookup: &client.Lookup{}, Similar: &client.Similar{Matches: matches}}).Shown
-}
-
-// WarnOfClaims names the issuer's own claims to files that resemble one which it has just denied.
-// The denial stands in any case, so a failure is only a warning. It reports whether it has named any.
-func WarnOfClaims(cmd *cobra.Command, node *cli.Client, name, hash string, file *scan.File) bool {
-	own, _, asked, err := file.All(cmd.Context())
-	if err != nil || (own.Bits > 0 && own.Blank()) { // the signer has been told that the file has no codes
-		return false
-	}
-	h := &home{cmd: cmd, node: node}
-	statuses, err := h.check(protocol.NotIssuedBy, []question{{Hash: hash, Codes: new(asked.Search(own))}})
-	if err != nil {
-		cli.Note(cmd, "warning: %s is not compared with your claims: %s.", name, cli.FaultOf(err).Message)
-		return false
-	}
-	return NoteClaims(cmd, name, statuses[0].Claimed)
 }
 
 // NoteClaims warns of each claim to a file that resembles a denied one, and reports whether there are any.

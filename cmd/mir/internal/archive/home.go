@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"net/http"
@@ -20,6 +21,8 @@ const (
 	maxCheckedCodes = 1000
 	// signAgainAfter is the age at which a write that had to wait gets a new timestamp.
 	signAgainAfter = 30 * time.Second
+	// recoveryTimeout bounds the request after a lost answer, when the command has waited long enough.
+	recoveryTimeout = 10 * time.Second
 	// hopeless is how many writes in a row must be refused for the same reason to end a run.
 	hopeless = 10
 )
@@ -85,6 +88,7 @@ type writeRequest struct {
 	ContentCode  any    `json:"contentCode,omitzero"`
 	Revocation   any    `json:"revocation,omitzero"`
 	Supersession any    `json:"supersession,omitzero"`
+	Edit         any    `json:"edit,omitzero"`
 }
 
 // write is a statement to sign and send.
@@ -192,6 +196,27 @@ func (h *home) sendOnce(writes []*write) (later []*write, busy *client.Error, st
 		}
 	}
 	return later, busy, stop
+}
+
+// Impatient returns a client for the one question that follows a lost answer.
+func Impatient(node *cli.Client) *cli.Client {
+	sender := *node.HTTP
+	sender.Timeout = recoveryTimeout
+	once := *node
+	once.HTTP = &sender
+	once.Patience = 0
+	return &once
+}
+
+// findLost asks for a new assertion whose answer never arrived. If the home has it, the write is done.
+func (h *home) findLost(w *write) (found bool) {
+	proof, _ := newHome(h.cmd, Impatient(h.node)).receipt(w.id) // the lost answer is the better error
+	if proof == nil {
+		return false
+	}
+	h.node.Wrote()
+	w.done(&client.WriteResult{Status: http.StatusCreated, Proven: bytes.TrimSpace(proof)}, nil)
+	return true
 }
 
 // explain returns the error for a refused write, with the exit code that its own route would give.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +21,8 @@ import (
 const (
 	runsFolder = "runs"
 	listSuffix = ".txt"
+	// nameTime is the layout of the time in a run's name. Milliseconds follow it.
+	nameTime = "2006-01-02-150405"
 	// datedMark begins the line of an assertion that only adds a date. Undoing the run leaves it
 	// alone.
 	datedMark = "dated:"
@@ -29,12 +32,19 @@ const (
 
 // journal writes the files of a run, from its first assertion on:
 //
-//	runs/NAME.txt            a line for each assertion that was about to be sent: ID, hash and file
+//	runs/NAME.txt            the issuer and the source, and then a line for each assertion that was about
+//	                         to be sent: ID, hash and file
 //	receipts/NAME.jsonl.gz   a line for each assertion that was accepted: its proof
 //	runs/NAME.unfinished-ID  an empty file, which exists for as long as receipts may be missing
+//
+// NAME is the time and the run's ID. Earlier versions have only the time there, and no first line. The home
+// has the list too, but a restore can lose it while peers return the assertions.
 type journal struct {
 	folder   string
 	issuer   string
+	id       string
+	source   string
+	accepted int    // how many new assertions the home has answered with
 	name     string // "" until the first assertion
 	onlyList bool   // the caller saves the receipts
 
@@ -52,7 +62,7 @@ func (j *journal) unfinishedPath() string {
 	return filepath.Join(j.folder, runsFolder, j.name+unfinishedSuffix+j.issuer)
 }
 
-// begin names the run after the time, and creates its files.
+// begin creates the run's files.
 func (j *journal) begin() (err error) {
 	create := func(path string) (*os.File, error) {
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
@@ -63,13 +73,13 @@ func (j *journal) begin() (err error) {
 	if err := keyfile.MakeFolder(j.folder); err != nil {
 		return err
 	}
-	for at := time.Now().UTC(); j.list == nil; at = at.Add(time.Second) {
-		name := at.Format("2006-01-02-150405")
-		if j.list, err = create(filepath.Join(j.folder, runsFolder, name+listSuffix)); err == nil {
-			j.name = name
-		} else if !errors.Is(err, os.ErrExist) {
-			return err
-		}
+	name := time.Now().UTC().Format(nameTime+".000") + "-" + j.id
+	if j.list, err = create(filepath.Join(j.folder, runsFolder, name+listSuffix)); err != nil {
+		return err
+	}
+	j.name = name
+	if _, err := fmt.Fprintln(j.list, j.issuer, j.source); err != nil {
+		return err
 	}
 	if j.onlyList {
 		return nil
@@ -109,6 +119,11 @@ func parseListed(line string) (_ outcome, whole bool) {
 		return outcome{}, false
 	}
 	return outcome{Assertion: fields[0], Hash: fields[1], File: fields[2]}, true
+}
+
+// mayHaveSigned reports whether the home has, or may have, an assertion of this run.
+func (j *journal) mayHaveSigned(ctx context.Context) bool {
+	return j.accepted > 0 || (j.name != "" && (cli.ChangeUnanswered(ctx) || ctx.Err() != nil))
 }
 
 func (j *journal) addReceipt(proof json.RawMessage) {

@@ -8,13 +8,11 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/base/amount"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/signing"
 	"mirnode/protocol"
@@ -24,12 +22,14 @@ import (
 // one over a folder in these ways:
 //
 //   - Only claims are held back, and a file that is signed already gets no further codes.
+//   - A file that is named alone is held only by a saved rule or by the issuer's own denial.
 //   - It uses no cache and saves no options, so several can run at once.
 //   - It prints nothing about a file and saves no receipt. The caller gets a [Result] for that.
 
 // Named is a file that the user has named, and that the caller has read.
 type Named struct {
-	Name    string
+	Name    string     // as it was given
+	Title   string     // its name without the folder; "" for a pipe or a hash
 	Facts   *Facts     // the Signer gets this pointer
 	Content *scan.File // nil if only the hash is known
 	Stamp   Stamp      // from before the file was read; zero unless it is a regular file
@@ -47,6 +47,10 @@ type Result struct {
 
 	// The other fields are set only together with Proven.
 
+	// CodesFollow means that the fields about codes are still empty, and that another result will have them.
+	CodesFollow bool
+	// Marked means that the file gets no codes, because of an earlier --no-content-code.
+	Marked    bool
 	Duplicate bool   // the home has had the assertion before, because an answer was lost
 	Lookup    string // the link to share
 	// Before is what the home said about the file before it was signed.
@@ -65,132 +69,120 @@ type namedFile struct {
 	content *scan.File
 }
 
+// warn adds a warning about a file, unless it has it already.
+func (f *namedFile) warn(name, remark string) {
+	if warning := "warning: " + name + " " + remark + "."; !slices.Contains(f.Warnings, warning) {
+		f.Warnings = append(f.Warnings, warning)
+	}
+}
+
 // namedOutput is what a [run] has in addition if it signs named files.
 type namedOutput struct {
-	tell func(index int, result *Result)
-	// linkStart is the link to share without the file's hash, or "" before the first assertion.
-	linkStart  string
-	isUnlisted bool // its list cannot be written
+	tell       func(index int, result *Result) // nil in a trial
+	isUnlisted bool                            // its list cannot be written
 }
 
 // NamedRun is a run over named files that is ready to begin.
 type NamedRun struct {
 	run   *run
-	files []*file
+	named []Named
+	// kept has what a trial has learned about each file and the real run will not find out again.
+	kept []*namedFile
 }
 
-// NewNamedRun prepares a run. At a terminal, it asks about the files that need a second look. An
-// error ends the command before anything is signed.
+// NewNamedRun prepares a run. At a terminal, it asks about the files that need a yes. An error ends the
+// command before anything is signed.
 func NewNamedRun(cmd *cobra.Command, o Options, named []Named) (*NamedRun, error) {
 	o.AsIs = true // the caller has refused placeholders
-	n := &NamedRun{run: newRun(cmd, o, nil), files: make([]*file, len(named))}
+	n := &NamedRun{named: named}
+	var titles, paths []string
 	for i, one := range named {
-		n.files[i] = newNamedFile(i, one)
+		n.kept = append(n.kept, &namedFile{index: i, content: one.Content, Result: Result{
+			Unmade: map[signing.Family]error{}, Unsent: map[signing.Family]error{},
+		}})
+		titles = append(titles, one.Title)
+		if one.Stamp != (Stamp{}) { // it is neither a pipe nor only a hash
+			paths = append(paths, one.Name)
+		}
 	}
-	return n, n.run.agreeOnNamed(n.files)
+	n.run = newRun(cmd, o, nil, titles)
+	n.run.named = new(namedOutput)
+	n.run.isAlone = len(named) == 1
+	if o.Type == protocol.NotIssuedBy { // nothing holds a denial, not even damaged rules
+		return n, nil
+	}
+	return n, n.run.agree(paths, func(trial *run) ([]source, error) { return n.sources(trial), nil }, false)
 }
 
 // Sign signs the files in batches, as a run that can be undone. After each batch, it calls tell for
 // each file in the order given. If an error ends the run early, tell is not called for the files
-// whose fate is open. The name of the run is "" if it has no list to undo.
-func (n *NamedRun) Sign(tell func(index int, result *Result)) (name string, _ error) {
+// whose fate is open. The ID of the run is "" if it has nothing to undo.
+func (n *NamedRun) Sign(tell func(index int, result *Result)) (id string, _ error) {
 	r := n.run
-	r.named = &namedOutput{tell: tell}
+	r.named.tell = tell
 	r.journal.onlyList = true
 	r.report = newReport(r.cmd, false)
 	r.report.shows = silent
 	r.report.stop() // a progress bar would get between the caller's lines
 	r.warnOfMissingCodes()
-	err := r.signAll([]source{func(_ context.Context, found func(...*file) error) error {
-		for _, f := range n.files {
+	err := r.signAll(n.sources(r))
+	closed := r.journal.close(err == nil)
+	switch {
+	case !r.named.isUnlisted:
+		err = cmp.Or(err, closed)
+	case !r.KeepsRuns:
+		return "", err
+	}
+	if r.journal.mayHaveSigned(r.cmd.Context()) {
+		id = r.journal.id
+	}
+	return id, err
+}
+
+// sources returns the source that passes the named files to a run.
+func (n *NamedRun) sources(r *run) []source {
+	return []source{func(_ context.Context, found func(...*file) error) error {
+		beside := &neighbours{folders: map[string]map[string][]string{}}
+		for i, one := range n.named {
+			f := newNamedFile(one, n.kept[i])
+			if err := r.locate(f, beside); err != nil {
+				f.failNamed(fmt.Errorf("its sidecar cannot be read: %w", err))
+			}
 			if err := found(f); err != nil {
 				return err
 			}
 		}
 		return nil
-	}})
-	closed := r.journal.close(true)
-	if r.named.isUnlisted {
-		return "", err
-	}
-	return r.journal.name, cmp.Or(err, closed)
+	}}
 }
 
-// agreeOnNamed prepares the comparison with the options of known folders. If those leave out some
-// of the files, it asks whoever can answer. The error ends the command.
-func (r *run) agreeOnNamed(files []*file) error {
-	if r.Yes || r.Type == protocol.NotIssuedBy { // the fakes are often in an excluded folder
+// locate gives a named file the path and the credits that a run over its folder would find, if that folder
+// has saved rules.
+func (r *run) locate(f *file, beside *neighbours) error {
+	if f.cached.Stamp == (Stamp{}) || !r.rules.mayHold(f.path) {
 		return nil
 	}
-	saved, err := loadBaselines(r.Folder)
+	path, err := realPath(f.path)
 	if err != nil {
 		return err
 	}
-	if r.known, err = saved.folders(&r.Options); err != nil {
+	p, err := beside.pictureOf(path)
+	if err != nil {
 		return err
 	}
-	ruledOut, err := r.findRuledOut(files)
-	if err != nil || !r.mayAsk() {
-		return err
-	}
-	var found conflicts
-	for batch := range slices.Chunk(ruledOut, client.MaxHashes) {
-		questions := make([]question, len(batch))
-		for i, f := range batch {
-			questions[i].Hash = f.cached.Facts.Hash
-		}
-		statuses, err := r.home.check(r.Type, questions)
-		if err != nil {
-			return err
-		}
-		for i, f := range batch {
-			if statuses[i].Assertion == "" {
-				found = append(found, f)
-			}
-		}
-	}
-	if len(found) == 0 {
-		return nil
-	}
-	r.showConflicts(found)
-	question := "Statements are public and permanent. Sign " + amount.Count(len(found), "such file") + " too?"
-	if r.isConfirmed, err = cli.Confirm(r.cmd, question); err != nil || r.isConfirmed {
-		return err
-	}
-	return cli.Rejected(cli.WithHint("nothing was signed", "Run the command again without those files."))
+	p.add(credits{fields: readCredits(path, f.cached.Facts.Type)})
+	f.realPath = path
+	f.top = path
+	f.picture = p
+	return nil
 }
 
-// findRuledOut returns the named files that the options of known folders leave out. It gives the
-// files in those folders the paths and the credits that a run over a folder would find.
-func (r *run) findRuledOut(files []*file) (ruledOut []*file, _ error) {
-	beside := &neighbours{folders: map[string]map[string][]string{}}
-	for _, f := range files {
-		if f.cached.Stamp == (Stamp{}) { // it is a pipe or only a hash
-			continue
-		}
-		path, err := realPath(f.path)
-		if err != nil || len(r.known.around(path)) == 0 {
-			continue
-		}
-		f.realPath = path
-		if f.picture, err = beside.pictureOf(path); err != nil {
-			return nil, fmt.Errorf("the sidecar of %s cannot be read: %w", f.name, err)
-		}
-		f.picture.add(credits{fields: readCredits(path, f.cached.Facts.Type)})
-		if f.ruledOutBy = r.known.rulingOut(f); len(f.ruledOutBy) > 0 {
-			ruledOut = append(ruledOut, f)
-		}
-	}
-	return ruledOut, nil
-}
-
-func newNamedFile(index int, one Named) *file {
+func newNamedFile(one Named, kept *namedFile) *file {
+	kept.Earlier = ""
+	kept.Err = nil
 	f := &file{
-		name: one.Name, picture: newPicture(), cached: entry{Stamp: one.Stamp, Facts: one.Facts}, current: true,
-		named: &namedFile{index: index, content: one.Content},
+		name: one.Name, picture: newPicture(), cached: entry{Stamp: one.Stamp, Facts: one.Facts}, current: true, named: kept,
 	}
-	f.named.Unmade = map[signing.Family]error{}
-	f.named.Unsent = map[signing.Family]error{}
 	if one.Content != nil {
 		f.path = one.Content.Path()
 		f.bytes = one.Stamp.Size
@@ -217,7 +209,7 @@ func (f *file) settleNamed(what kind, reason string) {
 		f.named.Err = cli.Rejected(&HeldError{reason})
 	case leftOut:
 		f.named.Err = cli.Rejected(cli.WithHint("it "+reason,
-			conflicts{f}.describe()+" If you mean to sign the file, name it alone, or add --yes."))
+			"If you mean to sign the file, run the command at a terminal, or add --yes."))
 	}
 }
 
@@ -239,31 +231,48 @@ func (f *file) failNamed(err error) {
 // the file's status is replaced.
 func (r *run) acceptNamed(w *write, result *client.WriteResult) {
 	f := w.file
-	if r.named.linkStart == "" {
-		r.named.linkStart = r.home.linkStart(w.request.Assertion, f.cached.Facts.Hash)
-	}
 	f.named.Proven = result.Proven
 	f.named.Duplicate = result.Status == http.StatusOK
-	f.named.Lookup = r.named.linkStart + f.cached.Facts.Hash
+	f.named.Lookup = cmp.Or(result.Lookup, r.Home.Base.JoinPath("assertions").String()+"?hash="+f.cached.Facts.Hash)
 	f.named.Before = f.status
 	f.named.Made = f.cached.Facts.Made
+	f.named.Marked = r.Consent.Copies && f.staysWithoutCodes()
 	if f.warning != "" {
-		f.named.Warnings = []string{"warning: " + f.name + " " + f.warning + "."}
+		f.named.warn(f.name, f.warning)
 	}
 }
 
-// linkStart returns the link to share without a file's hash. The home's operator chooses it, and
-// the answer to a batch lacks it, so this sends an accepted assertion again to get its own answer.
-func (h *home) linkStart(accepted any, hash string) string {
-	written, _, err := cli.Send[client.Written](h.node, http.MethodPost, "/assertions", accepted)
-	if err == nil && strings.HasSuffix(written.Lookup, "="+hash) {
-		return strings.TrimSuffix(written.Lookup, hash)
+// codesFollow reports whether a file is signed before its codes are computed. A denial must not wait for
+// a long video, whereas a claim has to be compared first.
+func (r *run) codesFollow() bool { return r.isAlone && r.Type != protocol.IssuedBy }
+
+// codeAfterwards passes on a new assertion, and then computes the codes of its file.
+func (r *run) codeAfterwards(f *file) error {
+	early := f.named.Result
+	early.CodesFollow = true
+	r.named.tell(f.named.index, &early)
+	if err := r.code(r.cmd.Context(), f); err != nil {
+		return err
 	}
-	return h.node.Base.JoinPath("assertions").String() + "?hash=" // every home answers there too
+	facts := f.cached.Facts
+	f.named.Made = facts.Made
+	if r.Type != protocol.NotIssuedBy || facts.Asked == nil {
+		return nil
+	}
+	statuses, err := r.home.check(r.Type, []question{{Hash: facts.Hash, Codes: facts.Asked}})
+	if err != nil { // the denial stands in any case
+		f.named.warn(f.name, "is not compared with your claims: "+cli.FaultOf(err).Message)
+	} else {
+		f.named.Before.Claimed = statuses[0].Claimed
+	}
+	return nil
 }
 
 // tellNamed passes on the results of a batch. stopped is the error that has ended it early, or nil.
 func (r *run) tellNamed(files []*file, stopped error) {
+	if r.isTrial {
+		return
+	}
 	for _, f := range files {
 		result := &f.named.Result
 		if first := f.sameAs; first != nil {

@@ -66,7 +66,7 @@ func (s *site) recall() error {
 		var earlier []*showing
 		_ = json.Unmarshal(saved, &earlier) // there is nothing for a new picture
 		all = append(all, slices.DeleteFunc(earlier, func(e *showing) bool {
-			return e == nil || e.Article == nil || s.articles[e.Article.URL] || s.excludes(pathOf(e.Article.URL))
+			return e == nil || e.Article == nil || s.articles[e.Article.URL] || s.avoids(e.Article)
 		})...)
 		slices.SortStableFunc(all, byPublication)
 		s.families[family] = all
@@ -90,6 +90,12 @@ func (s *site) recall() error {
 		}
 	}
 	return s.cache.put(changed)
+}
+
+// avoids reports whether the command or a saved rule keeps statements from naming an earlier article.
+func (s *site) avoids(article *Article) bool {
+	page := candidate{paths: []string{pathOf(article.URL)}, isPage: true}
+	return s.excludes(page.paths...) || len(s.rules.heldBy(&file{argument: s.argument}, page)) > 0
 }
 
 // byPublication puts the earliest article first, and those without a date last.
@@ -201,13 +207,18 @@ func (s *site) chooses(shown *showing, address string) bool {
 			return false
 		}
 	}
+	paths := []string{pathOf(address), pathOf(origin), pathOf(shown.Article.URL)}
 	switch all := s.families[website.Family(address)]; {
-	case !s.choosesPath(pathOf(address), pathOf(origin), pathOf(shown.Article.URL)):
+	case !s.choosesPath(paths...):
 		return leave("is ruled out by --include or --exclude")
 	case shown.Link != "" && s.excludes(pathOf(shown.Link)):
 		return leave("leads to a page that is excluded")
 	case s.recurs(all):
 		return leave(fmt.Sprintf("is in %d articles without a credit, like a logo or an advertisement", len(all)))
+	case s.isHeld(address, candidate{paths: paths}):
+		return false
+	case shown.Link != "" && s.isHeld(address, candidate{paths: []string{pathOf(shown.Link)}, isPage: true}):
+		return false
 	}
 	return s.isNew(address)
 }
@@ -231,7 +242,7 @@ func (s *site) readFile(ctx context.Context, p *picture, address string, changed
 		if accept == acceptWebP && p.files[len(p.files)-1].cached.format() != "avif" {
 			continue
 		}
-		f := &file{name: u.String(), picture: p, key: u.String() + " " + accept}
+		f := &file{name: u.String(), argument: s.argument, picture: p, key: u.String() + " " + accept}
 		f.cached = s.cache.get(f.key)
 		f.download = func(ctx context.Context) error { return s.download(ctx, f, accept) }
 		if f.cached.Facts == nil || changed || f.cached.Facts.Type == "text/html" {

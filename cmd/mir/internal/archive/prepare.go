@@ -33,14 +33,13 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 		if r.choose(f); f.settled {
 			continue
 		}
-		isNamed := f.source == nil && f.download == nil
-		if isNamed && !r.Consent.Copies && !r.DryRun && !r.cannotKeepChoice {
-			r.cannotKeepChoice = !KeepWithoutCodes(r.cmd, r.Folder, f.cached.Facts.Hash)
+		if err := r.findMark(f); err != nil {
+			return err
 		}
-		f.ruledOutBy = r.known.rulingOut(f)
+		r.findRules(f)
 		if same := first[f.cached.Facts.Hash]; same != nil {
-			if len(f.ruledOutBy) == 0 { // a copy among the drafts must not stop the finished picture
-				same.ruledOutBy = nil
+			if len(f.heldBy) == 0 { // a copy among the drafts must not stop the finished picture
+				same.heldBy = nil
 			}
 			f.sameAs = same
 			r.settle(f, repeated, "is the same as "+same.name)
@@ -51,7 +50,11 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 	if err := r.check(unsettled(files), false); err != nil {
 		return err
 	}
-	r.onAllCores(ctx, files, r.code)
+	r.applyRules(files)
+	if !r.codesFollow() {
+		r.onAllCores(ctx, files, r.code)
+	}
+	r.applyRules(files) // only now is it known whether a file that is signed already would get codes
 	if !r.DryRun || r.isTrial {
 		r.onAllCores(ctx, files, r.confirm)
 	}
@@ -123,7 +126,7 @@ func (r *run) choose(f *file) {
 		r.settle(f, unselected, "is as small as an icon")
 	case refusal != "":
 		r.settle(f, unselected, refusal)
-	case f.picture.incomplete && len(r.ExcludeCredit) > 0 && len(f.picture.named()) == 0:
+	case r.awaits(f.picture):
 		r.settle(f, leftOut, "has to wait for another size of its picture, which may have the credit")
 	}
 }

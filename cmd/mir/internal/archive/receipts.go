@@ -40,7 +40,7 @@ func (r *run) recoverReceipts() error {
 			return cli.Misuse(fmt.Errorf("the receipts of the interrupted run %s cannot be saved: %w", name, err))
 		}
 		if fetched > 0 {
-			r.report.note("Saved %s of the interrupted run %s.", amount.Count(fetched, "missing receipt"), name)
+			r.report.note("Saved %s of the interrupted run %s.", amount.Count(fetched, "missing receipt"), idOf(name))
 		}
 	}
 	return nil

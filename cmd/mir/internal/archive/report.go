@@ -93,7 +93,7 @@ type report struct {
 
 	cmd        *cobra.Command
 	dryRun     bool
-	undoes     string // the name of the run that is being undone, or ""
+	undoes     string // the ID or name of the run that is being undone, or ""
 	shows      verbosity
 	failOnHeld bool
 	terminal   bool
@@ -209,6 +209,8 @@ func (r *report) add(o outcome) {
 	}
 	r.meter.Clear()
 	switch {
+	case r.shows == onlyWarnings: // a person needs it for an answer, wherever the output goes
+		fmt.Fprintf(r.errors, "warning: %s.\n", cli.Printable(o.describe()))
 	case cli.WantsJSON(r.cmd):
 		o.File, o.Reason = strings.ToValidUTF8(o.File, "\uFFFD"), strings.ToValidUTF8(o.Reason, "\uFFFD")
 		o.Credits = slices.Clone(o.Credits)
@@ -312,8 +314,9 @@ func (r *report) printJSON(j *journal, complete bool) error {
 		Run      string       `json:"run,omitzero"`
 		Receipts string       `json:"receiptFile,omitzero"`
 		Review   *review      `json:"review,omitzero"`
-	}{Counts: r.counts, Complete: complete, DryRun: r.dryRun, Run: cmp.Or(j.name, r.undoes)}
+	}{Counts: r.counts, Complete: complete, DryRun: r.dryRun, Run: r.undoes}
 	if j.name != "" {
+		summary.Run = j.id
 		summary.Receipts = j.receiptsPath()
 	}
 	if r.dryRun && r.undoes == "" {
@@ -366,8 +369,8 @@ func (r *report) printText(j *journal, complete bool) error {
 	if j.name != "" {
 		text += "The receipts are in " + cli.Printable(j.receiptsPath()) + ".\n"
 	}
-	if j.name != "" && (r.counts[signed] > 0 || r.counts[dated] == 0) {
-		text += cli.Suggested(r.cmd, "To undo this run: mir assertion revoke --run "+j.name+"\n")
+	if j.mayHaveSigned(r.cmd.Context()) {
+		text += cli.Suggested(r.cmd, "To undo this run: mir assertion revoke --run "+j.id+"\n")
 	}
 	_, err := io.WriteString(r.cmd.OutOrStdout(), text)
 	return err

@@ -4,13 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/base/amount"
 )
 
 // mostCredits bounds the credits in each list of a review for people. JSON has all of them.
@@ -80,106 +77,6 @@ func (v *review) String() string {
 		text.WriteString("\n")
 	}
 	return text.String()
-}
-
-// firstSources returns the cache's entries for those folders and websites that no run has signed
-// yet.
-func (r *run) firstSources(args []string) map[string]entry {
-	first := map[string]entry{}
-	for _, arg := range args {
-		if info, err := os.Stat(arg); (err != nil || info.IsDir()) && r.isFirstOver(arg) {
-			first[r.sourceKey(arg)] = entry{Fetched: today()}
-		}
-	}
-	return first
-}
-
-func (r *run) isFirstOver(arg string) bool { return r.cache.get(r.sourceKey(arg)).Fetched == "" }
-
-// sourceKey is the key of the cache's entry which says that a run has signed a source.
-func (r *run) sourceKey(arg string) string {
-	if path, err := filepath.Abs(arg); err == nil && !IsAddress(arg) {
-		arg = path
-	}
-	return fmt.Sprint("source ", r.Issuer, " ", r.Type, " ", arg)
-}
-
-// try does a dry run whose result decides what the real run may publish. The cache keeps the codes
-// that it computes.
-func (r *run) try(options Options, args []string, shows verbosity) (*run, error) {
-	options.DryRun = true
-	trial := newRun(r.cmd, options, r.cache)
-	trial.isTrial = true
-	trial.history = r.history
-	defer r.cmd.SetErr(r.cmd.ErrOrStderr())
-	trial.report = newReport(r.cmd, true)
-	trial.report.shows = shows
-	defer trial.report.stop()
-	sources, err := trial.sourcesOf(args)
-	if err == nil {
-		err = trial.signAll(sources)
-	}
-	return trial, err
-}
-
-// ask does a dry run, shows its summary, and asks whether to go on. The error ends the command.
-func (r *run) ask(args []string, isFirst bool) error {
-	isWidened := len(r.widened) > 0
-	switch {
-	case slices.ContainsFunc(r.widened, func(w widening) bool { return w.isChanged }):
-		cli.Note(r.cmd, "The options have changed, so you will see a summary before anything is signed.")
-	case isFirst:
-		cli.Note(r.cmd, "This is the first run here, so you will see a summary before anything is signed.")
-	default:
-		cli.Note(r.cmd, "Some files need a second look, so you will see a summary before anything is signed.")
-	}
-	trial, err := r.try(r.Options, args, onlyWarnings)
-	if err != nil {
-		return err
-	}
-	if len(trial.listed) == 0 && !isWidened {
-		r.approved = trial.listed
-		return nil
-	}
-	fmt.Fprintf(r.cmd.ErrOrStderr(), "%sSummary (%s).\n", trial.report.review, trial.report.summary(true))
-	trial.warnOfUnmatched()
-	hint := "Choose your own work with --credit, --include and --exclude. --dry-run lists every file."
-	if isWidened {
-		r.showWidening(trial.listed)
-	}
-	if len(trial.conflicts) > 0 {
-		r.showConflicts(trial.conflicts)
-	}
-	if isWidened || len(trial.conflicts) > 0 {
-		hint = "Look for a mistyped or forgotten option. --dry-run lists every file."
-	}
-	r.approved = trial.listed
-	agreed, err := cli.Confirm(r.cmd, trial.question())
-	if err != nil || agreed {
-		return err
-	}
-	return cli.Rejected(cli.WithHint("nothing was signed", hint))
-}
-
-// question asks whether to publish what a dry run has listed, which includes additions to earlier statements.
-func (r *run) question() string {
-	if len(r.listed) == 0 {
-		return "There is nothing to sign now. Use the new options from now on?"
-	}
-	fresh := r.report.count(signed)
-	earlier := amount.Count(len(r.listed)-fresh, "file") + " that you have signed before"
-	additions := "codes"
-	if r.report.count(dated) > 0 {
-		additions = "dates or codes"
-	}
-	if fresh == 0 {
-		return fmt.Sprintf("What you add is public and permanent. Add %s to %s?", additions, earlier)
-	}
-	question := "Statements are public and permanent. Sign " + amount.Count(fresh, "file")
-	if len(r.listed) > fresh {
-		question += fmt.Sprintf(", and add %s to %s", additions, earlier)
-	}
-	return question + "?"
 }
 
 // warnOfUnmatched warns of the options that have matched nothing, which are often mistyped.

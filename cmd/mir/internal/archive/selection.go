@@ -3,6 +3,7 @@ package archive
 import (
 	"fmt"
 	"net/url"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -83,21 +84,50 @@ func fromTop(patterns []pattern, folder string) ([]pattern, error) {
 	return all, nil
 }
 
+// fromTopOf returns patterns as they are saved for a folder or a website, sorted. A path that leads into
+// the folder from the working directory then begins at the folder's top.
+func fromTopOf(arg string, patterns []string) []string {
+	all := slices.Clone(patterns)
+	for i, text := range all {
+		isPath := strings.Contains(strings.TrimSuffix(filepath.ToSlash(text), "/"), "/")
+		if inner, found := pathInside(arg, text); found && isPath && !IsAddress(arg) {
+			all[i] = inner
+		}
+	}
+	return union(all)
+}
+
+// excludesArgument reports whether an exclusion covers a file or a folder that is an argument, by its
+// path from the working directory. The folders above a folder do not count, so that /tmp/photos can be
+// signed with --exclude tmp.
+func (s *Selection) excludesArgument(arg string) bool {
+	inner, found := pathInside(".", arg)
+	if !found {
+		inner = filepath.ToSlash(absolute(arg))
+	}
+	patterns, _ := fromTop(s.exclude, ".") // they have been compiled before
+	isCovered := false
+	for _, p := range patterns {
+		if p.matchesPath(inner) && (isFile(arg) || !p.matchesPath(path.Dir(inner))) {
+			p.matched.Store(true)
+			isCovered = true
+		}
+	}
+	return isCovered
+}
+
 // pathInside reads a pattern as a path from the working directory. If that leads into the folder, it
 // returns the pattern for the same path from the folder's top.
 func pathInside(folder, given string) (inner string, found bool) {
-	top, err := filepath.Abs(folder)
-	if err != nil {
-		return "", false
-	}
-	path, err := filepath.Abs(given)
-	rest, found := strings.CutPrefix(path, top+string(filepath.Separator))
-	return "/" + filepath.ToSlash(rest), found && err == nil
+	rest, found := strings.CutPrefix(absolute(given), absolute(folder)+string(filepath.Separator))
+	return "/" + filepath.ToSlash(rest), found
 }
 
-// wildcards turns the wildcards of a pattern, as regexp.QuoteMeta has escaped them, into expressions.
-var wildcards = strings.NewReplacer(`\*\*/`, `(?:.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`,
-	`\[!`, `[^`, `\[`, `[`, `\]`, `]`)
+// wildcards and sets turn parts of a pattern, as regexp.QuoteMeta has escaped them, into expressions.
+var (
+	wildcards = strings.NewReplacer(`\*\*/`, `(?:.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`)
+	sets      = strings.NewReplacer(`\[!`, `[^`, `\[`, `[`, `\]`, `]`)
+)
 
 // alternatives matches {a,b} in an escaped pattern.
 var alternatives = lazyregexp.New(`\\\{([^{}]*)\\\}`)
@@ -133,19 +163,24 @@ func compilePattern(given string) (*regexp.Regexp, error) {
 	expression := alternatives.ReplaceAllStringFunc(wildcards.Replace(regexp.QuoteMeta(text)), func(set string) string {
 		return "(?:" + strings.ReplaceAll(set[2:len(set)-2], ",", "|") + ")"
 	})
-	// A name such as "[old]" also matches itself.
-	compiled, err := regexp.Compile(`(?is)` + start + `(?:` + regexp.QuoteMeta(text) + `|` + expression + `)(?:/|$)`)
+	// Brackets and braces, as in "[2024] private", also match themselves.
+	forms := slices.Compact([]string{sets.Replace(expression), expression, regexp.QuoteMeta(text)})
+	compiled, err := regexp.Compile(`(?is)` + start + `(?:` + strings.Join(forms, "|") + `)(?:/|$)`)
 	if err != nil || text == "" {
 		return nil, fmt.Errorf("%q is not a pattern: write it like '*.jpg', 'agency' or '2019/**/raw'", given)
 	}
 	return compiled, nil
 }
 
+func (p *pattern) matchesPath(path string) bool {
+	return p.expression.MatchString(norm.NFC.String(strings.TrimPrefix(path, "/")))
+}
+
 // matches reports whether any pattern matches any of the paths, which have slashes, and notes which do.
 func matches(patterns []pattern, paths ...string) (found bool) {
 	for _, p := range patterns {
 		for _, path := range paths {
-			if p.expression.MatchString(norm.NFC.String(strings.TrimPrefix(path, "/"))) {
+			if p.matchesPath(path) {
 				p.matched.Store(true)
 				found = true
 			}

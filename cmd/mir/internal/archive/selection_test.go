@@ -18,7 +18,8 @@ func TestPatterns(t *testing.T) {
 		{"2024/*.jpg", "2024/a.jpg", true}, {"2024/*.jpg", "2024/may/a.jpg", false}, {"2024/*.jpg", "old/2024/a.jpg", false},
 		{"2024/**/raw", "2024/raw/a.cr2", true}, {"2024/**/raw", "2024/may/1/raw/a.cr2", true}, {`.\2024\may`, "2024/may/a.jpg", true},
 		{"IMG_[0-4]?.jpg", "img_31.jpg", true}, {"IMG_[!0-4]?.jpg", "img_31.jpg", false}, {"a (1).jpg", "a (1).jpg", true},
-		{"[old]", "[old]/a.jpg", true}, {"https://n.test/caf%C3%A9/", "/café/1/", true},
+		{"[old]", "[old]/a.jpg", true}, {"[2024] private/*", "[2024] private/a.jpg", true},
+		{"https://n.test/caf%C3%A9/", "/café/1/", true},
 		{"caf\u00e9", "cafe\u0301/a.jpg", true}, // as macOS spells it
 	} {
 		s := Selection{Include: []string{c.pattern}}

@@ -39,17 +39,9 @@ func (r *run) sign(files []*file) error {
 		_, isListed := r.listed[hash]
 		isApproved := r.approved == nil || r.approved.covers(hash, r.listingOf(f))
 		change := r.changeOf(f)
-		isConflict := change != signedBefore && len(f.ruledOutBy) > 0
-		if isConflict {
-			r.conflicts = append(r.conflicts, f)
-		}
 		switch {
 		case change == signedBefore:
 			r.settle(f, signedBefore, "")
-		case isConflict && !r.isConfirmed && !r.DryRun:
-			r.settle(f, leftOut, "needs a second look, because the options for "+f.ruledOutBy[0].Source+" leave it out")
-		case !isApproved && len(r.widened) > 0:
-			r.settle(f, leftOut, "needs a second look, because the earlier options did not let it through")
 		case !isApproved:
 			r.settle(f, leftOut, "was not in the summary that you agreed to")
 		case r.DryRun && change == signed && isListed:
@@ -65,12 +57,22 @@ func (r *run) sign(files []*file) error {
 			assertions = append(assertions, r.assertionWrite(f, &refused))
 		}
 	}
-	err := cmp.Or(r.home.send(assertions, r.noteAssertions), r.journal.flushReceipts())
-	r.settleRefused(refused)
-	if err != nil {
-		return err
+	err := r.home.send(assertions, r.noteAssertions)
+	if r.isAlone && cli.AnswerLost(err) && r.home.findLost(assertions[0]) {
+		err = nil
 	}
-	return r.sendCodes(files)
+	err = cmp.Or(err, r.journal.flushReceipts())
+	r.settleRefused(refused)
+	if err == nil && r.codesFollow() && files[0].created {
+		err = r.codeAfterwards(files[0])
+	}
+	if err == nil {
+		err = r.sendCodes(files)
+	}
+	if err == nil {
+		err = r.sendMarks(files)
+	}
+	return err
 }
 
 // changeOf returns what the run would publish about a file, or signedBefore if that is nothing.
@@ -142,9 +144,8 @@ func (r *run) check(files []*file, withCodes bool) error {
 	})
 	r.onAllCores(r.cmd.Context(), resembling, r.compareRelated)
 	for _, f := range unsettled(files) {
-		if reason := r.objection(&f.status); reason != "" {
-			r.settle(f, heldBack, reason)
-		} else if f.status.Assertion != "" && !r.mayAddTo(f) {
+		r.object(f)
+		if !f.settled && f.status.Assertion != "" && !r.mayAddTo(f) {
 			r.settle(f, signedBefore, "")
 		}
 	}
@@ -156,28 +157,34 @@ func (r *run) mayAddTo(f *file) bool {
 	return r.named == nil && (len(r.openFamilies(f)) > 0 || (r.AddDates && r.lacksDate(f)))
 }
 
-// objection says why a file is held back, or returns "".
-func (r *run) objection(s *client.FileStatus) string {
+// object holds a file back for what is on record about it. If the file is named alone, only the issuer's own
+// denial does so, and anything else is a warning.
+func (r *run) object(f *file) {
 	subject := func(related *client.RelatedAssertion) string {
 		if related.Similar != "" {
 			return "looks like a file that"
 		}
 		return "is a file that"
 	}
-	switch {
-	case r.named != nil && r.Type != protocol.IssuedBy: // a denial must not wait for a second command
-		return ""
-	case s.Opposite != nil && r.Type == protocol.IssuedBy:
-		return fmt.Sprintf("%s you have denied (%s)", subject(s.Opposite), s.Opposite.ID)
-	case s.Opposite != nil:
-		return fmt.Sprintf("is a file that you have claimed (%s)", s.Opposite.ID)
-	case s.Revoked != "" && !r.AlsoRevoked:
-		return "had an assertion that you revoked; --also-revoked signs it again"
-	case len(s.Claims) > 0:
-		return fmt.Sprintf("%s %s has claimed; --also-claimed-by %[2]s signs it anyway", subject(&s.Claims[0]),
-			s.Claims[0].Domain)
+	hold := func(reason, advice string) {
+		if r.isAlone {
+			f.named.warn(f.name, reason)
+		} else {
+			r.settle(f, heldBack, reason+advice)
+		}
 	}
-	return ""
+	switch s := &f.status; {
+	case r.named != nil && r.Type != protocol.IssuedBy: // a denial must not wait for a second command
+	case s.Opposite != nil && r.Type == protocol.IssuedBy:
+		r.holdDenied(f, fmt.Sprintf("%s you have denied (%s)", subject(s.Opposite), s.Opposite.ID), "")
+	case s.Opposite != nil:
+		hold(fmt.Sprintf("is a file that you have claimed (%s)", s.Opposite.ID), "")
+	case s.Revoked != "" && !r.AlsoRevoked:
+		hold("had an assertion that you revoked", "; --also-revoked signs it again")
+	case len(s.Claims) > 0:
+		domain := s.Claims[0].Domain
+		hold(subject(&s.Claims[0])+" "+domain+" has claimed", "; --also-claimed-by "+domain+" signs it anyway")
+	}
 }
 
 // assertionWrite returns the write of a file's new assertion. If the home calls the assertion invalid,
@@ -188,7 +195,7 @@ func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
 		if err := r.checkUnchanged(f); err != nil {
 			return request, err
 		}
-		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.picture.article, f.cached.Facts)
+		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.picture.article, f.cached.Facts, r.lacksMark(f))
 		return request, err
 	}
 	w.done = func(result *client.WriteResult, err error) {
@@ -206,8 +213,9 @@ func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
 		} else if r.Type == protocol.NotIssuedBy && codedVideo && len(f.status.Claimed) == 0 {
 			r.genuineSuggested.Do(func() { SuggestGenuine(r.cmd, f.name) })
 		}
-		f.status = client.FileStatus{Assertion: w.id, Published: []string{}}
+		f.status = client.FileStatus{Assertion: w.id, Published: []string{}, NoContentCode: f.status.NoContentCode}
 		f.created = true
+		r.journal.accepted++
 		r.journal.addReceipt(result.Proven)
 		r.settle(f, signed, "")
 	}
@@ -221,9 +229,11 @@ func (r *run) noteAssertions(writes []*write) error {
 	}
 	begins := r.journal.name == ""
 	err := r.journal.add(writes)
-	if err != nil && r.named != nil { // the output has each ID, and a container's folder is often read-only
-		cli.Note(r.cmd, "warning: the run's list cannot be written, so its statements can only be revoked one by "+
-			"one: %v", err)
+	if err != nil && r.named != nil { // a container's folder is often read-only
+		if !r.KeepsRuns {
+			cli.Note(r.cmd, "warning: the run's list cannot be written, so its statements can only be revoked one by "+
+				"one: %v", err)
+		}
 		r.named.isUnlisted = true
 		return nil
 	}
@@ -231,7 +241,7 @@ func (r *run) noteAssertions(writes []*write) error {
 		return cli.Misuse(fmt.Errorf("the run's list cannot be written, so nothing more is signed: %w", err))
 	}
 	if begins {
-		r.report.note("This run is called %s.", r.journal.name)
+		r.report.note("This run is called %s.", r.journal.id)
 	}
 	return nil
 }

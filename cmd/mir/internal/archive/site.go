@@ -43,10 +43,11 @@ func IsAddress(arg string) bool {
 // all articles, and then fetches their files (pictures.go).
 type site struct {
 	*run
-	browser *browser
-	seen    map[[16]byte]bool // digests of the sitemaps and files that the run has met
-	silence map[string]int    // by host, how many requests in a row had no answer
-	start   string            // the address that the user has named
+	browser  *browser
+	seen     map[[16]byte]bool // digests of the sitemaps and files that the run has met
+	silence  map[string]int    // by host, how many requests in a row had no answer
+	start    string            // the address that the user has named
+	argument string            // the same, as it was typed
 
 	articles map[string]bool // the addresses of those that the run has read
 	showings []*showing
@@ -94,6 +95,7 @@ func (s *site) source(address string) (source, error) {
 	}
 	return func(ctx context.Context, _ func(...*file) error) error {
 		s.start = u.String()
+		s.argument = address
 		return s.readList(ctx, website.Entry{URL: s.start}, 0)
 	}, nil
 }
@@ -219,7 +221,7 @@ func (s *site) readPage(ctx context.Context, listed website.Entry) error {
 		// A page behind a paywall cannot be read, but the files that the list names may still be
 		// public. They have to wait if the page may have a credit that excludes them.
 		stop := s.passOver(ctx, listed.URL, err)
-		if stop != nil || errors.Is(err, errGone) || errors.Is(err, errDisallowed) || len(s.ExcludeCredit) > 0 {
+		if stop != nil || errors.Is(err, errGone) || errors.Is(err, errDisallowed) || s.excludesCredits() {
 			return stop
 		}
 	} else if s.leavesOut(listed, page.Path) || s.isRepublished(listed, page.Canonical) {
@@ -287,13 +289,30 @@ func (s *site) isRepublished(listed website.Entry, canonical string) bool {
 	return elsewhere
 }
 
-// leavesOut reports whether a path of a page is excluded, and tells the user if it is.
+// leavesOut reports whether a path of a page is excluded or held, and tells the user if it is.
 func (s *site) leavesOut(page website.Entry, path string) bool {
 	excluded := s.excludes(path)
 	if excluded {
 		s.report.add(outcome{File: page.URL, Outcome: unselected, Reason: "is excluded"})
 	}
-	return excluded
+	return excluded || s.isHeld(page.URL, candidate{paths: []string{path}, isPage: true})
+}
+
+// isHeld reports whether a saved rule holds an article or a file, and tells the user once if it does.
+func (s *site) isHeld(address string, c candidate) bool {
+	f := &file{name: address, argument: s.argument}
+	rules := s.rules.heldBy(f, c)
+	isHeld := s.holds(f, rules)
+	if isHeld && s.isNew("held "+address) {
+		s.report.add(outcome{File: address, Outcome: leftOut, Reason: rules[0].reason})
+	}
+	return isHeld
+}
+
+// excludesCredits reports whether the command or a saved rule leaves out any credit.
+func (s *site) excludesCredits() bool {
+	unread := candidate{picture: &picture{incomplete: true}}
+	return s.awaits(unread.picture) || (!s.Yes && len(s.rules.heldBy(&file{argument: s.argument}, unread)) > 0)
 }
 
 // postNumber matches the query of WordPress's plain permalinks.

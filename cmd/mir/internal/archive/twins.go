@@ -88,7 +88,7 @@ func (t Twins) reportTwin(name string, other *client.Assertion, tracks client.Tr
 func SuggestGenuine(cmd *cobra.Command, name string) {
 	if !cli.WantsJSON(cmd) {
 		cli.Note(cmd, "If %s was made from a public video of yours, claim that one too, so that its copies lead to "+
-			"your claim: mir assert GENUINE --type ISSUED_BY --detail-code", name)
+			"your claim: mir assert GENUINE --type ISSUED_BY --detail-code --yes", name)
 	}
 }
 

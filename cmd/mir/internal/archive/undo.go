@@ -1,65 +1,85 @@
 package archive
 
 import (
-	"bufio"
-	"cmp"
 	"errors"
-	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/runs"
+	"mirnode/internal/format/dateline"
 	"mirnode/protocol"
 )
-
-// lastRun stands for the latest run that signed anything.
-const lastRun = "last"
 
 // Revoker returns the signed revocation of an assertion.
 type Revoker func(id string) (body any, err error)
 
-// Undo revokes the assertions that a run has made, and no others. It prints a summary, and returns the
-// error that ends the command. It can be repeated.
+// Undo revokes the assertions that a run has made, and no others. It shows the run, and asks whoever can
+// answer. It then prints a summary, and returns the error that ends the command. It can be repeated.
 func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryRun bool) error {
-	list, err := openRun(account.Folder, name)
+	finder := &runFinder{
+		home:   runs.Home{Command: cmd, Node: account.Home, Issuer: account.Issuer},
+		folder: filepath.Join(account.Folder, runsFolder),
+	}
+	run, err := finder.find(name)
 	if err != nil {
 		return err
 	}
-	defer list.Close() //nolint:errcheck // it was only read
+	if err := confirmUndo(cmd, run, dryRun); err != nil {
+		return err
+	}
 	report, node := newReport(cmd, dryRun), newHome(cmd, account.Home)
 	defer report.stop()
-	report.undoes = strings.TrimSuffix(filepath.Base(list.Name()), listSuffix)
+	report.undoes = run.ID
 	u := &undoing{home: node, revoke: revoke, report: report}
 	undo := u.send
 	if dryRun {
 		undo = u.foresee
 	}
 	var batch []outcome
-	lines := bufio.NewScanner(list)
-	for err == nil && lines.Scan() {
-		o, whole := parseListed(lines.Text())
-		if !whole {
-			continue
-		}
+	err = finder.each(run, func(o outcome) error {
 		o.Outcome = revoked
-		if batch = append(batch, o); len(batch) == client.MaxHashes {
-			err = undo(batch)
-			batch = nil
+		if batch = append(batch, o); len(batch) < client.MaxHashes {
+			return nil
 		}
-	}
+		full := batch
+		batch = nil
+		return undo(full)
+	})
 	if err == nil {
-		err = cmp.Or(undo(batch), cli.JoinCleanup(nil, lines.Err()))
+		err = undo(batch)
 	}
-	if err == nil {
-		err = node.send(u.successors, nil)
+	for err == nil && len(u.successors) > 0 {
+		next := u.successors
+		u.successors = nil
+		err = node.send(next, nil)
+	}
+	if err == nil && !dryRun && run.first != nil {
+		_, _, err = cli.Send[client.UndoneRun](account.Home, http.MethodPost, finder.home.Path(run.ID, "undo"), nil)
+		if err != nil && cli.FaultOf(err).Refusal != nil && report.count(failed) > 0 {
+			err = nil // the lines above say what is left
+		}
 	}
 	return report.finish(&journal{}, err)
+}
+
+// confirmUndo says which run is meant, and returns an error if a person does not want it undone.
+func confirmUndo(cmd *cobra.Command, run *foundRun, dryRun bool) error {
+	asks := cli.MayAsk(cmd) && !dryRun && run.UndoneAt.IsZero()
+	if asks || !cli.WantsJSON(cmd) {
+		cli.Note(cmd, "The run %s has %s.", run.ID, runs.Describe(&run.Run))
+	}
+	if !asks {
+		return nil
+	}
+	agreed, err := cli.Confirm(cmd, "Revocations are public and permanent. Revoke "+runs.Stored(&run.Run)+"?")
+	if err == nil && !agreed {
+		return cli.Rejected(errors.New("nothing was revoked"))
+	}
+	return err
 }
 
 // undoing revokes the assertions of a run.
@@ -84,7 +104,7 @@ func (u *undoing) send(listed []outcome) error {
 // datedSuccessor returns the ID of the assertion with which a run has replaced this one, or "".
 func (u *undoing) datedSuccessor(id string) string {
 	old, _, err := cli.Get[client.ProvenAssertion](u.home.node, "/assertions/"+id)
-	if err != nil || old.Assertion.RevocationReason != DateReason {
+	if err != nil || old.Assertion.RevocationReason != dateline.Reason {
 		return ""
 	}
 	return old.Assertion.SupersededBy
@@ -122,47 +142,4 @@ func (u *undoing) revocationWrite(o outcome) *write {
 			u.report.add(o)
 		},
 	}
-}
-
-// onlyAddedDates reports whether the list of a run has nothing to undo, because it has only added
-// dates.
-func onlyAddedDates(path string) (only bool) {
-	list, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer list.Close() //nolint:errcheck // it was only read
-	for lines := bufio.NewScanner(list); lines.Scan(); only = true {
-		if !strings.HasPrefix(lines.Text(), datedMark) {
-			return false
-		}
-	}
-	return only
-}
-
-// openRun opens the list of a run. The error for an unknown run names the latest ones.
-func openRun(folder, name string) (*os.File, error) {
-	folder = filepath.Join(folder, runsFolder)
-	entries, err := os.ReadDir(folder)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, err
-	}
-	var names []string // oldest first
-	for _, e := range entries {
-		run, isList := strings.CutSuffix(e.Name(), listSuffix)
-		if isList && !onlyAddedDates(filepath.Join(folder, e.Name())) {
-			names = append(names, run)
-		}
-	}
-	switch {
-	case len(names) == 0:
-		return nil, cli.WithHint("no run has signed anything with this identity",
-			"Runs are listed in "+folder+" on the machine that made them.")
-	case name == lastRun:
-		name = names[len(names)-1]
-	case !slices.Contains(names, name):
-		return nil, cli.WithHint(fmt.Sprintf("there is no run %q in %s", name, folder),
-			"The latest runs are: "+strings.Join(names[max(0, len(names)-5):], ", "))
-	}
-	return os.Open(filepath.Join(folder, name+listSuffix))
 }

@@ -5,6 +5,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/dateline"
 )
 
 // foresee reports what revoking these assertions would do, and changes nothing. One request settles
@@ -56,7 +57,7 @@ func (u *undoing) foreseeOne(o outcome) error {
 	}
 	a := &proven.Assertion
 	u.kind = a.Type
-	if a.SupersededBy != "" && a.RevocationReason == DateReason {
+	if a.SupersededBy != "" && a.RevocationReason == dateline.Reason {
 		o.Assertion = a.SupersededBy
 		return u.foreseeOne(o)
 	}

@@ -122,7 +122,7 @@ func shareCredits(ctx context.Context, files []*file) error {
 func (s *Selection) refusal(p *picture) string {
 	named := p.named()
 	credited := "is credited to " + strings.Join(named, "; ")
-	included := len(s.Credit) == 0 || matchCredits(s.credit, p.credit) != ""
+	included := len(s.credit) == 0 || matchCredits(s.credit, p.credit) != ""
 	if matchCredits(s.excludeCredit, p.credit) != "" {
 		return credited
 	}
@@ -142,6 +142,11 @@ func (s *Selection) refusal(p *picture) string {
 		return "has no credit"
 	}
 	return credited
+}
+
+// awaits reports whether a picture has to wait for a missing size, which may have an excluded credit.
+func (s *Selection) awaits(p *picture) bool {
+	return p.incomplete && len(s.excludeCredit) > 0 && len(p.named()) == 0
 }
 
 // matchCredits returns one of the options that match, or "", and notes all that do.

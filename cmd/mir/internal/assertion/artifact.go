@@ -12,20 +12,17 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/format/document"
+	"mirnode/internal/format/filename"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/mediatype"
-	"mirnode/protocol"
 )
 
 // artifact is a file that an assertion is about. The file itself never leaves the machine.
@@ -56,7 +53,7 @@ func (a *artifact) name() string {
 	if a.path == cli.StdinName || a.remote {
 		return ""
 	}
-	return plainName(filepath.Base(a.path))
+	return filename.Clean(filepath.Base(a.path))
 }
 
 func (a *artifact) isSound() bool { return !a.remote && scan.IsSound(a.mime) }
@@ -79,27 +76,6 @@ func (a *artifact) forgetPicture() {
 	if a.scanned != nil {
 		a.scanned.Forget()
 	}
-}
-
-// plainName replaces characters that metadata cannot contain, and shortens a long name in the
-// middle, which keeps the extension.
-func plainName(name string) string {
-	const most = protocol.MaxFilename
-	runes := []rune(strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == utf8.RuneError {
-			return '_'
-		}
-		return r
-	}, name))
-	if len(runes) > most {
-		end := most / 3
-		runes = append(append(slices.Clone(runes[:most-end-1]), '…'), runes[len(runes)-end:]...)
-	}
-	name = string(runes)
-	if (&protocol.AssertionMetadata{OriginalFilename: name}).Check() == nil {
-		return name
-	}
-	return strings.NewReplacer("\u200c", "_", "\u200d", "_").Replace(name) // joiners where no script needs them
 }
 
 // readArtifact reads a file once, as a stream: hash, size, type.

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"mirnode/internal/format/filename"
 	"mirnode/internal/media/mediatype"
 	"mirnode/protocol"
 )
@@ -98,12 +99,12 @@ func TestPlainName(t *testing.T) {
 		} else if rapid.Bool().Draw(t, "turning") {
 			name = rapid.StringOfN(rapid.SampledFrom([]rune("aم\u200c\u200d\u202e\u2066\u061c.")), 1, 400, -1).Draw(t, "chars")
 		}
-		m := protocol.AssertionMetadata{OriginalFilename: plainName(name)}
+		m := protocol.AssertionMetadata{OriginalFilename: filename.Clean(name)}
 		if err := m.Check(); err != nil || !utf8.ValidString(m.OriginalFilename) || m.OriginalFilename == "" {
 			t.Fatalf("the name %q: Check() = %v, want a valid name that is not empty", name, err)
 		}
 	})
-	if got, want := plainName(strings.Repeat("x", 300)+".jpeg"), ".jpeg"; !strings.HasSuffix(got, want) || len([]rune(got)) != 255 {
+	if got, want := filename.Clean(strings.Repeat("x", 300)+".jpeg"), ".jpeg"; !strings.HasSuffix(got, want) || len([]rune(got)) != 255 {
 		t.Errorf("%q of %d characters", got, len([]rune(got)))
 	}
 }

@@ -40,15 +40,15 @@ func NewAssertCommand() *cobra.Command {
 			"The context, the scope, and the file's type and size are signed. A title (--display-name) and tags\n" +
 			"are public, and you can edit them later (mir assertion edit). The file's name and a note stay at\n" +
 			"your home node, where your team sees them.\n\n" +
-			"Several files are sent in batches, as a run that `mir assertion revoke --run` undoes. With ISSUED_BY,\n" +
-			"they get the checks of a folder, and the exit code is 1 if one is held back.\n\n" +
 			"For a folder, or the URL of your website's sitemap or feed, it signs every file that is not signed\n" +
-			"yet, and ends with a summary. It holds back files that you have denied or that another domain has\n" +
-			"claimed, and those that look like them. You can repeat such a run at any time. --dry-run lists what\n" +
-			"it would sign, and `mir assertion revoke --run` undoes it. At a terminal, the first run shows a\n" +
-			"summary and asks before it signs.\n\n" +
-			"A file that earlier runs have left out with options such as --exclude needs a second look, unless you\n" +
-			"name it alone. The command asks at a terminal. In a script, it skips the file and exits with 1.\n\n",
+			"yet, and ends with a summary. You can repeat that at any time, and --dry-run lists what it would sign.\n" +
+			"At a terminal, the first run shows a summary and asks before it signs.\n\n" +
+			"With ISSUED_BY, it holds back files that you have denied or that another domain has claimed, and those\n" +
+			"that look like them. A file that you name alone is held back only by your own denial, until you say yes.\n\n" +
+			"Options such as --exclude are saved as the rules of their folder or website. A file that they leave out\n" +
+			"needs a yes, however you name it. The command asks at a terminal. In a script, it skips the file and\n" +
+			"exits with 1.\n\n" +
+			"Whatever one command signs is a run, which `mir assertion revoke --run` undoes on any machine.\n\n",
 		Example: "  mir assert photo.jpg --type ISSUED_BY\n" +
 			"  mir assert fake.mp4 --type NOT_ISSUED_BY --context \"Impersonates our CFO\"\n" +
 			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run\n" +
@@ -252,16 +252,15 @@ func runAssert(cmd *cobra.Command, a *assertFlags, yes bool, files []string) err
 	if err != nil {
 		return err
 	}
-	if len(files) > 1 && !a.dryRun {
-		return signer.assertSeveral(kind, yes, files)
+	if !a.dryRun {
+		return signer.assertNamed(kind, yes, files)
 	}
 	artifacts, err := signer.artifacts(files)
 	if err != nil {
 		return err
 	}
 	if len(artifacts) == 1 {
-		defer signer.noteReceipts()
-		return signer.assert(kind, artifacts[0])
+		return signer.preview(kind, artifacts[0])
 	}
 	return signer.previewSeveral(kind, artifacts)
 }
@@ -269,7 +268,7 @@ func runAssert(cmd *cobra.Command, a *assertFlags, yes bool, files []string) err
 // previewSeveral is the dry run for several named files. Like that for one file, it asks no node.
 func (signer *assertionSigner) previewSeveral(kind protocol.AssertionType, artifacts []*artifact) (worst error) {
 	for _, a := range artifacts {
-		if err := signer.assert(kind, a); err != nil {
+		if err := signer.preview(kind, a); err != nil {
 			printFileError(signer.cmd, a.path, err)
 			worst = &cli.Exit{Code: exitOf(err).Code}
 		}

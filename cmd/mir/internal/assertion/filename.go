@@ -15,15 +15,15 @@ const flagNoName = "no-filename"
 
 const noNameHelp = "do not send the file's name to your home, where your team and its operator can see it"
 
-// keepsNames returns a function that reports whether a home keeps file names private. It asks the home
-// once. A home of an earlier release would publish them.
-func keepsNames(home *cli.Client) func() (bool, error) {
-	return sync.OnceValues(func() (bool, error) {
+// policyOf returns a function that asks a home once what it keeps. A home of an earlier release would
+// publish the names of files.
+func policyOf(home *cli.Client) func() (client.Policy, error) {
+	return sync.OnceValues(func() (client.Policy, error) {
 		about, _, err := cli.Get[client.Node](home, "/node")
 		if err != nil {
-			return false, err
+			return client.Policy{}, err
 		}
-		return about.Policy.PrivateFileNames, nil
+		return about.Policy, nil
 	})
 }
 
@@ -38,8 +38,8 @@ func (signer *assertionSigner) protectName(m *metadataPart) error {
 	if name == "" || signer.flags.withoutName || signer.flags.dryRun {
 		return nil
 	}
-	private, err := signer.keepsNames()
-	if private {
+	policy, err := signer.policy()
+	if policy.PrivateFileNames {
 		m.OriginalFilename = name
 	}
 	return err
@@ -55,8 +55,8 @@ func fileNameOf(a *client.Assertion, private string) string {
 
 // checkKeepsNames returns an error unless a home keeps file names private.
 func checkKeepsNames(home *cli.Client) error {
-	private, err := keepsNames(home)()
-	if err != nil || private {
+	policy, err := policyOf(home)()
+	if err != nil || policy.PrivateFileNames {
 		return err
 	}
 	return cli.Rejected(cli.WithHint("your home runs an earlier release, which would publish the file's name",

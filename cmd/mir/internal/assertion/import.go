@@ -14,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/archive"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/dateline"
 	"mirnode/internal/format/sourcelink"
 	"mirnode/internal/media"
 	"mirnode/internal/signing"
@@ -53,9 +54,11 @@ func (i *importFlags) addTo(cmd *cobra.Command) {
 	f.BoolVar(&i.Consent.Recordings, "recordings", false,
 		"make --detail-code also apply to the videos and the sound in a folder or on a website")
 	f.BoolVar(&i.FailOnHeld, "fail-on-held", false, "end with exit code 1 if a file is held back for the first time")
-	cmd.Flags().BoolVar(&i.Yes, "yes", false,
-		"do not ask before the first run over a folder or a website, and accept options and files that need a "+
-			"second look")
+	cmd.Flags().BoolVar(&i.Yes, cli.FlagYes, false,
+		"do not ask: replace the saved rules with these options, and sign a file that is named alone although you "+
+			"have denied one like it")
+	cmd.Flags().Lookup(flagNoName).Usage = "do not send the names of files, folders and websites to your home, where " +
+		"your team and its operator can see them; the saved rules then hold only on this machine"
 	i.set = f
 	cmd.Flags().AddFlagSet(f)
 	cli.AddDiscoveryFlags(cmd)
@@ -111,7 +114,7 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 	}
 	// A mistake in a flag is reported once, and not for each file.
 	many := &importSigner{assertionSigner: signer, kind: o.Type}
-	if _, _, err := many.Assertion("file", archive.Article{}, &archive.Facts{Hash: emptySHA256}); err != nil {
+	if _, _, err := many.Assertion("file", archive.Article{}, &archive.Facts{Hash: emptySHA256}, false); err != nil {
 		return err
 	}
 	if a.link != "" { // before anything is signed, and also in a dry run
@@ -121,12 +124,19 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 		}
 		signer.warnOfLink(record.Issuer.Verification)
 	}
-	o.Account = signer.account(many)
+	if o.Account, err = signer.account(many); err != nil {
+		return err
+	}
 	return archive.Sign(cmd, o, args)
 }
 
-func (signer *assertionSigner) account(files archive.Signer) archive.Account {
-	return archive.Account{Issuer: signer.id.IssuerID, Folder: signer.id.Folder(), Home: signer.home, Signer: files}
+// account returns what a run needs in order to sign. The error is that of asking the home.
+func (signer *assertionSigner) account(files archive.Signer) (archive.Account, error) {
+	policy, err := signer.policy()
+	return archive.Account{
+		Issuer: signer.id.IssuerID, Folder: signer.id.Folder(), Home: signer.home, Signer: files,
+		KeepsRuns: policy.Runs, NoNames: signer.flags.withoutName,
+	}, err
 }
 
 // importSigner makes the same assertions for package archive as `mir assert` makes for a named file.
@@ -156,7 +166,7 @@ func (s *importSigner) Read(path, name string) (*archive.Facts, error) {
 
 // Assertion implements archive.Signer.
 func (s *importSigner) Assertion(
-	name string, article archive.Article, facts *archive.Facts,
+	name string, article archive.Article, facts *archive.Facts, mark bool,
 ) (body any, id string, _ error) {
 	a := &artifact{path: name, hash: facts.Hash, size: facts.Size, mime: facts.Type}
 	draft, err := s.draft(s.kind, a)
@@ -176,7 +186,14 @@ func (s *importSigner) Assertion(
 	if s.kind == protocol.IssuedBy {
 		draft.Context = article.Dated(draft.Context)
 	}
-	request, payload, err := s.request(draft, s.metadata(a))
+	return s.assertionOf(draft, a, mark)
+}
+
+// assertionOf signs the draft of an assertion about an artifact.
+func (s *importSigner) assertionOf(draft *protocol.AssertionPayload, a *artifact, mark bool) (body any, id string, _ error) {
+	metadata := s.metadata(a)
+	metadata.NoContentCode = mark
+	request, payload, err := s.request(draft, metadata)
 	if err != nil {
 		return nil, "", err
 	}
@@ -199,16 +216,8 @@ func (s *importSigner) Redate(old string, article archive.Article) (body any, id
 	if err != nil {
 		return nil, "", err
 	}
-	revocation, err := s.revocation(protocol.ActionSupersede, old, archive.DateReason)
+	revocation, err := s.revocation(protocol.ActionSupersede, old, dateline.Reason)
 	return supersession{revocation, *request}, payload.ID(), err
-}
-
-// warnOfClaims names the issuer's claims to files that resemble one which it has denied. For a video,
-// it also suggests what readers need to tell the fake from the genuine one.
-func (signer *assertionSigner) warnOfClaims(a *artifact) {
-	if signer.canCompare(a) {
-		signer.adviseOnVideo(a, archive.WarnOfClaims(signer.cmd, signer.home, a.path, a.hash, a.scanned))
-	}
 }
 
 // canCompare reports whether the home may be asked for files that resemble this one.
@@ -251,5 +260,6 @@ func (r *revoking) undoRun() error {
 	if _, err := revoke(protocol.AssertionID([32]byte{})); err != nil { // a wrong reason is reported once
 		return err
 	}
-	return archive.Undo(r.cmd, signer.account(nil), r.run, revoke, dryRun)
+	account := archive.Account{Issuer: signer.id.IssuerID, Folder: signer.id.Folder(), Home: signer.home}
+	return archive.Undo(r.cmd, account, r.run, revoke, dryRun)
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/archive"
@@ -19,9 +18,6 @@ import (
 // This file finds an assertion that the home has accepted, although its answer never arrived, or although
 // the run that made it was interrupted.
 
-// recoveryTimeout bounds each request after a lost answer, when the command has waited long enough.
-const recoveryTimeout = 10 * time.Second
-
 // sendAssertion sends a new assertion, and returns the home's answer. If that is lost, it asks the home
 // whether the assertion is there.
 func (signer *assertionSigner) sendAssertion(path string, request any, id string) (*client.Written, []byte, error) {
@@ -29,17 +25,13 @@ func (signer *assertionSigner) sendAssertion(path string, request any, id string
 	if !cli.AnswerLost(err) {
 		return written, raw, err
 	}
-	sender := *signer.home.HTTP
-	sender.Timeout = recoveryTimeout
-	once := *signer.home
-	once.HTTP = &sender
-	once.Patience = 0
-	proven, record, missing := askAssertion(&once, id)
+	once := archive.Impatient(signer.home)
+	proven, record, missing := askAssertion(once, id)
 	if missing != nil {
 		return nil, nil, err
 	}
 	// The same request gets the first answer again, which has the link that the home's operator chose.
-	if written, raw, err := cli.Send[client.Written](&once, http.MethodPost, path, request); err == nil {
+	if written, raw, err := cli.Send[client.Written](once, http.MethodPost, path, request); err == nil {
 		return written, raw, nil
 	}
 	signer.home.Wrote()

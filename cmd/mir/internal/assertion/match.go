@@ -33,7 +33,7 @@ func newMatchCommand() *cobra.Command {
 				return err
 			}
 			m.cmd, m.issuer, m.home = cmd, id.IssuerID, home
-			m.keepsNames = keepsNames(home)
+			m.policy = policyOf(home)
 			m.signer = sync.OnceValues(func() (*assertionSigner, error) {
 				if m.dryRun {
 					return nil, nil //nolint:nilnil // a dry run signs nothing, so it asks for no passphrase
@@ -61,7 +61,7 @@ type matching struct {
 	home   *cli.Client
 	signer func() (*assertionSigner, error) // only content codes need the key
 
-	keepsNames func() (bool, error) // see the function of that name
+	policy func() (client.Policy, error) // the home's
 
 	overwrite, dryRun, withoutName bool
 }
@@ -174,7 +174,7 @@ func (m *matching) lackingName(a *artifact, own *client.Assertion) (string, erro
 	if m.withoutName {
 		return "", nil
 	}
-	if private, err := m.keepsNames(); !private {
+	if policy, err := m.policy(); !policy.PrivateFileNames {
 		return "", err
 	}
 	proven, _, err := askAssertion(m.home, own.ID) // a look-up has no private values

@@ -22,7 +22,8 @@ type signedPart struct {
 // metadataPart is the unsigned metadata of a request. Empty members are absent.
 type metadataPart struct {
 	client.Metadata
-	Note string `json:"note,omitzero"`
+	Note          string `json:"note,omitzero"`
+	NoContentCode bool   `json:"noContentCode,omitzero"`
 }
 
 // check validates the metadata, with errors that name the flags.
@@ -87,17 +88,22 @@ func (signer *assertionSigner) metadata(a *artifact) metadataPart {
 func (signer *assertionSigner) request(
 	p *protocol.AssertionPayload, m metadataPart,
 ) (*assertionRequest, *protocol.AssertionPayload, error) {
-	payload := p.Encode()
-	checked, err := protocol.ParsePayload(payload)
+	checked, err := checkRequest(p, m)
 	if err != nil {
-		return nil, nil, cli.WithoutCode(err)
-	}
-	if err := m.check(); err != nil {
 		return nil, nil, err
 	}
 	if err := signer.protectName(&m); err != nil {
 		return nil, nil, err
 	}
-	signed, err := signer.sign(payload)
+	signed, err := signer.sign(p.Encode())
 	return &assertionRequest{signed, m}, checked, err
+}
+
+// checkRequest returns a payload as a node will read it, or an error if it or its metadata are invalid.
+func checkRequest(p *protocol.AssertionPayload, m metadataPart) (*protocol.AssertionPayload, error) {
+	checked, err := protocol.ParsePayload(p.Encode())
+	if err != nil {
+		return nil, cli.WithoutCode(err)
+	}
+	return checked, m.check()
 }

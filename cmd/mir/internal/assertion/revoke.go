@@ -21,8 +21,9 @@ func newRevokeCommand() *cobra.Command {
 			"still show it, as revoked. It cannot be undone, but `mir assert` can make the same assertion again.\n\n" +
 			"If your home node is gone or refuses you, name any other node with --node. It needs no API key, as\n" +
 			"long as your domain vouches for your signing key.\n\n" +
-			"With --run, it revokes every assertion that one run of `mir assert` has made over several files, a\n" +
-			"folder or a website, and no others. That needs your home node, and the run's list in .mir/runs.",
+			"With --run, it revokes every assertion that one run has made, and no others, wherever that run was\n" +
+			"made. `mir issuer runs` lists the runs. The command shows the run, and asks at a terminal. That needs\n" +
+			"your home node.",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if r.run == "" {
 				return cobra.ExactArgs(1)(cmd, args)
@@ -47,7 +48,8 @@ func newRevokeCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&r.reason, "reason", "", "the reason, which is public; signed")
-	cmd.Flags().StringVar(&r.run, "run", "", "the name of the run to undo, as its summary gives it, or last")
+	cmd.Flags().StringVar(&r.run, "run", "", "the ID of the run to undo, or last for the latest one if it is yours")
+	cmd.Flags().Bool(cli.FlagYes, false, "do not ask before a run is undone")
 	r.flags.addSendingFlags(cmd)
 	return cmd
 }

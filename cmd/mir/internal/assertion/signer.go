@@ -28,8 +28,8 @@ type assertionSigner struct {
 	home        *cli.Client
 	key         keyfile.SigningKey
 	fingerprint string
-	keepsNames  func() (bool, error) // see the function of that name
-	receipts    []string             // the files of the assertions that were printed as text
+	policy      func() (client.Policy, error) // the home's
+	receipts    []string                      // the files of the assertions that were printed as text
 }
 
 // newAssertionSigner reads the identity and its key. It asks for a passphrase before anything that
@@ -51,7 +51,7 @@ func newAssertionSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigne
 	}
 	fingerprint, err := key.Fingerprint()
 	return &assertionSigner{
-		cmd: cmd, flags: flags, id: id, home: home, key: key, fingerprint: fingerprint, keepsNames: keepsNames(home),
+		cmd: cmd, flags: flags, id: id, home: home, key: key, fingerprint: fingerprint, policy: policyOf(home),
 	}, err
 }
 
@@ -91,8 +91,8 @@ func (signer *assertionSigner) artifacts(files []string) ([]*artifact, error) {
 	return list, nil
 }
 
-// assert makes one assertion about one artifact.
-func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) error {
+// preview prints the assertion about an artifact that a dry run would make, and its codes.
+func (signer *assertionSigner) preview(kind protocol.AssertionType, a *artifact) error {
 	draft, err := signer.draft(kind, a)
 	if err != nil {
 		return err
@@ -102,21 +102,11 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 		return err
 	}
 	defer a.forgetPicture()
-	if !consentOf(signer.cmd).Copies && !signer.flags.dryRun { // first, because the answer may be lost
-		archive.KeepWithoutCodes(signer.cmd, signer.id.Folder(), a.hash)
+	if err := signer.printDry("/assertions", a.path, payload.ID(), request.Payload, request); err != nil {
+		return err
 	}
-	err = signer.create("/assertions", request, request, payload, a.path)
-	if err != nil {
-		return signer.adviseOnRepeat(err, kind, a)
-	}
-	if !signer.flags.dryRun {
-		signer.warnOfContradiction(payload)
-	}
-	if !signer.flags.dryRun && kind == protocol.NotIssuedBy {
-		defer signer.warnOfClaims(a) // last, where it is seen
-	}
-	// The codes follow the assertion, which must not wait for a long video.
-	return signer.publishCodes(payload.ID(), kind, a)
+	statement := signing.Statement{ID: payload.ID(), Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind}
+	return signer.publisherOf(a).complete(statement, signing.Plan{MediaType: a.mime, Type: kind, Consent: consentOf(signer.cmd)})
 }
 
 // adviseOnRepeat returns the error of an assertion. If an earlier run has made the same one, the hint then
@@ -126,12 +116,6 @@ func (signer *assertionSigner) adviseOnRepeat(err error, kind protocol.Assertion
 		signer.noteMissingCodes(earlier, kind, a, func(signing.Plan) signing.Consent { return consentOf(signer.cmd) })
 	}
 	return err
-}
-
-// publishCodes publishes the codes by which copies of an assertion's file are found.
-func (signer *assertionSigner) publishCodes(id string, kind protocol.AssertionType, a *artifact) error {
-	statement := signing.Statement{ID: id, Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind}
-	return signer.publisherOf(a).complete(statement, signing.Plan{MediaType: a.mime, Type: kind, Consent: consentOf(signer.cmd)})
 }
 
 // anybody returns a client of the home without the API key, which waits for nothing.
@@ -162,7 +146,7 @@ func (signer *assertionSigner) warnOfContradiction(p *protocol.AssertionPayload)
 	}
 }
 
-// create sends a new assertion, which may supersede another, and prints the result. With --dry-run
+// create sends an assertion that supersedes another, and prints the result. With --dry-run
 // it prints what would be sent.
 func (signer *assertionSigner) create(
 	path string, body any, request *assertionRequest, payload *protocol.AssertionPayload, file string,

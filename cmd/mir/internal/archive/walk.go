@@ -51,7 +51,10 @@ func (r *run) folderSource(name string) (source, error) {
 	if err != nil {
 		return nil, err
 	}
-	saved := r.sources[name]
+	argument := ""
+	if info.IsDir() {
+		argument = name
+	}
 	return func(ctx context.Context, found func(...*file) error) error {
 		beside := &neighbours{cache: r.cache, folders: map[string]map[string][]string{}}
 		if r.report.showsProgress() {
@@ -63,7 +66,9 @@ func (r *run) folderSource(name string) (source, error) {
 				r.report.add(failure(name, err))
 				return nil
 			}
-			f := &file{name: name, path: path, realPath: path, source: saved, key: path, cached: r.cache.get(path)}
+			f := &file{
+				name: name, path: path, realPath: path, argument: argument, top: w.root, key: path, cached: r.cache.get(path),
+			}
 			if f.picture, err = beside.pictureOf(path); err != nil {
 				r.report.add(failure(name, errors.New("its sidecar cannot be read: "+failure(name, err).Reason)))
 				return nil
@@ -78,12 +83,29 @@ func (r *run) folderSource(name string) (source, error) {
 	}, nil
 }
 
+// realPath returns the absolute path of a file, without symbolic links.
+func realPath(name string) (string, error) { return filepath.EvalSymlinks(absolute(name)) }
+
+// absolute returns the absolute form of a path, or the path itself if the working directory is gone.
+func absolute(name string) string {
+	path, _ := filepath.Abs(name)
+	return cmp.Or(path, name)
+}
+
+// isFile reports whether an argument is neither a folder nor a web address.
+func isFile(arg string) bool {
+	info, err := os.Stat(arg)
+	return !IsAddress(arg) && (err != nil || !info.IsDir())
+}
+
 // walker finds the chosen files under one argument.
 type walker struct {
 	*Selection
 	name string      // as it was given
 	root string      // its absolute path
 	own  fs.FileInfo // the issuer's folder, whose keys and lists are never signed
+
+	isExcluded bool // a pattern covers the argument itself
 }
 
 func (r *run) newWalker(name string) (*walker, error) {
@@ -96,7 +118,18 @@ func (r *run) newWalker(name string) (*walker, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &walker{Selection: selection, name: name, root: root, own: own}, nil
+	isExcluded := r.excludesArgument(name)
+	return &walker{Selection: selection, name: name, root: root, own: own, isExcluded: isExcluded}, nil
+}
+
+// pathToMatch returns an entry's path from the top of a walk, with slashes. That of a folder ends in a
+// slash, so that a pattern such as drafts/** matches the folder itself.
+func pathToMatch(inner string, d fs.DirEntry) string {
+	inner = strings.TrimPrefix(filepath.ToSlash(inner), "/")
+	if d.IsDir() {
+		return inner + "/"
+	}
+	return inner
 }
 
 // walk passes each chosen file to visit, and reports what it leaves out, apart from hidden files.
@@ -109,6 +142,9 @@ func (w *walker) walk(ctx context.Context, leave func(outcome), visit func(name,
 			return ctx.Err()
 		case err != nil:
 			leave(failure(name, err))
+		case inner == "" && w.isExcluded:
+			leave(outcome{File: name, Outcome: unselected, Reason: "is excluded"})
+			return skip(d)
 		case inner != "" && w.isHidden(d):
 			return skip(d)
 		case d.IsDir() && inner != "" && w.excludes(relative):

@@ -19,14 +19,14 @@ import (
 	"mirnode/translog"
 )
 
-// This file signs several named files as a run of package archive. It prints for each what
-// `mir assert` prints for a file that is named alone, and saves the same receipt.
+// This file signs named files as a run of package archive. It prints each assertion, and saves its receipt.
 
-// severalSigner is the [archive.Signer] for named files.
-type severalSigner struct {
+// namedSigner is the [archive.Signer] for named files.
+type namedSigner struct {
 	importSigner
 	artifacts []*artifact
 	byFacts   map[*archive.Facts]*artifact
+	ids       map[*artifact]string // of the new assertions
 	// furtherCodes has, by a file's hash, how many codes of crops or frames the key's vault has
 	// signed.
 	furtherCodes map[string]int
@@ -36,9 +36,8 @@ type severalSigner struct {
 	worst   error // the exit code of the latest file that was not signed, or nil
 }
 
-// assertSeveral reads and signs the files that the arguments name. yes accepts the files that need
-// a second look.
-func (signer *assertionSigner) assertSeveral(kind protocol.AssertionType, yes bool, args []string) error {
+// assertNamed reads and signs the files that the arguments name. yes accepts the files that need a yes.
+func (signer *assertionSigner) assertNamed(kind protocol.AssertionType, yes bool, args []string) error {
 	stamps := make([]archive.Stamp, len(args))
 	for i, arg := range args {
 		stamps[i], _ = archive.StampOf(arg) // an argument may be a hash, and reading reports a missing file
@@ -47,13 +46,14 @@ func (signer *assertionSigner) assertSeveral(kind protocol.AssertionType, yes bo
 	if err != nil {
 		return err
 	}
-	s := &severalSigner{
+	s := &namedSigner{
 		importSigner: importSigner{assertionSigner: signer, kind: kind}, artifacts: artifacts,
-		byFacts: map[*archive.Facts]*artifact{}, furtherCodes: map[string]int{}, told: make([]bool, len(artifacts)),
+		byFacts: map[*archive.Facts]*artifact{}, ids: map[*artifact]string{}, furtherCodes: map[string]int{},
+		told: make([]bool, len(artifacts)),
 	}
 	files := make([]archive.Named, len(artifacts))
 	for i, a := range artifacts {
-		files[i] = archive.Named{Name: a.path, Facts: &archive.Facts{Hash: a.hash, Size: a.size, Type: a.mime}}
+		files[i] = archive.Named{Name: a.path, Title: a.name(), Facts: &archive.Facts{Hash: a.hash, Size: a.size, Type: a.mime}}
 		s.byFacts[files[i].Facts] = a
 		if a.remote {
 			continue
@@ -63,7 +63,14 @@ func (signer *assertionSigner) assertSeveral(kind protocol.AssertionType, yes bo
 			files[i].Stamp = stamps[i]
 		}
 	}
-	options := archive.Options{Account: signer.account(s), Type: kind, Consent: consentOf(signer.cmd), Yes: yes}
+	// A mistake in a flag is reported once, and before the home is asked.
+	if err := s.checkFlags(artifacts[0]); err != nil {
+		return err
+	}
+	options := archive.Options{Type: kind, Consent: consentOf(signer.cmd), Yes: yes}
+	if options.Account, err = signer.account(s); err != nil {
+		return err
+	}
 	run, err := archive.NewNamedRun(signer.cmd, options, files)
 	if err != nil {
 		return err
@@ -72,21 +79,30 @@ func (signer *assertionSigner) assertSeveral(kind protocol.AssertionType, yes bo
 }
 
 // Assertion implements archive.Signer.
-func (s *severalSigner) Assertion(_ string, _ archive.Article, facts *archive.Facts) (body any, id string, _ error) {
+func (s *namedSigner) Assertion(_ string, _ archive.Article, facts *archive.Facts, mark bool) (any, string, error) {
 	a := s.byFacts[facts]
 	draft, err := s.draft(s.kind, a)
 	if err != nil {
 		return nil, "", exitOf(err)
 	}
-	request, payload, err := s.request(draft, s.metadata(a))
+	body, id, err := s.assertionOf(draft, a, mark)
 	if err != nil {
 		return nil, "", exitOf(err)
 	}
-	return request, payload.ID(), nil
+	return body, id, nil
+}
+
+// checkFlags returns an error if the flags cannot make an assertion about an artifact.
+func (s *namedSigner) checkFlags(a *artifact) error {
+	draft, err := s.draft(s.kind, a)
+	if err == nil {
+		_, err = checkRequest(draft, s.metadata(a))
+	}
+	return err
 }
 
 // SignCode implements archive.Signer.
-func (s *severalSigner) SignCode(record signing.Record, statement signing.Statement) (body any, err error) {
+func (s *namedSigner) SignCode(record signing.Record, statement signing.Statement) (body any, err error) {
 	payload, count, err := record.Payload(statement, time.Now(), s.key.FitCodes)
 	if err != nil {
 		return nil, err
@@ -106,25 +122,41 @@ func exitOf(err error) *cli.Exit {
 }
 
 // tell prints what has become of a file. A failure concerns only that file.
-func (s *severalSigner) tell(index int, result *archive.Result) {
+func (s *namedSigner) tell(index int, result *archive.Result) {
 	a := s.artifacts[index]
 	defer a.forgetPicture()
-	s.told[index] = true
 	var err error
-	if result.Proven != nil {
-		err = s.tellSigned(a, result)
-	} else {
+	switch {
+	case result.Proven == nil:
 		err = s.explainUnsigned(a, result)
+	case !s.told[index]:
+		err = s.tellSigned(a, result)
+	}
+	s.told[index] = true
+	if err == nil && result.Proven != nil && !result.CodesFollow {
+		err = s.tellRest(a, result)
 	}
 	if err != nil {
+		s.fail(a, err)
+	}
+}
+
+// fail reports why there is no assertion about a file. The error about a file that is named alone is the
+// command's own.
+func (s *namedSigner) fail(a *artifact, err error) {
+	s.worst = err
+	if len(s.artifacts) > 1 {
 		printFileError(s.cmd, a.path, err)
 		s.worst = &cli.Exit{Code: exitOf(err).Code}
 	}
 }
 
 // explainUnsigned returns the error for a file that is signed already, is held back or has failed.
-func (s *severalSigner) explainUnsigned(a *artifact, result *archive.Result) error {
-	if _, isHeld := errors.AsType[*archive.HeldError](result.Err); isHeld {
+func (s *namedSigner) explainUnsigned(a *artifact, result *archive.Result) error {
+	if held, isHeld := errors.AsType[*archive.HeldError](result.Err); isHeld && len(s.artifacts) == 1 {
+		return cli.Rejected(cli.WithHint(a.path+" is "+held.Error(),
+			"If you are sure that the file is yours, run the command at a terminal, or add --yes."))
+	} else if isHeld {
 		s.anyHeld = true
 		return result.Err
 	}
@@ -142,9 +174,8 @@ func (s *severalSigner) explainUnsigned(a *artifact, result *archive.Result) err
 	return s.adviseOnRepeat(s.explainRefusal(refusal, draft), s.kind, a)
 }
 
-// tellSigned saves the receipt of a new assertion, and prints it with what there is to say about
-// its codes.
-func (s *severalSigner) tellSigned(a *artifact, result *archive.Result) error {
+// tellSigned saves the receipt of a new assertion, and prints it.
+func (s *namedSigner) tellSigned(a *artifact, result *archive.Result) error {
 	created, answer, payload, err := writtenOf(result)
 	if err != nil {
 		return err
@@ -156,8 +187,20 @@ func (s *severalSigner) tellSigned(a *artifact, result *archive.Result) error {
 	if result.Before.Opposite != nil {
 		s.warnOfContradiction(payload)
 	}
-	statement := signing.Statement{ID: payload.ID(), Issuer: s.id.IssuerID, Hash: a.hash, Type: s.kind}
-	err = s.tellCodes(a, statement, result)
+	s.ids[a] = payload.ID()
+	return nil
+}
+
+// tellRest says what there is to say about the codes of a new assertion, and about similar files.
+func (s *namedSigner) tellRest(a *artifact, result *archive.Result) error {
+	statement := signing.Statement{ID: s.ids[a], Issuer: s.id.IssuerID, Hash: a.hash, Type: s.kind}
+	var err error
+	if result.Marked {
+		cli.Note(s.cmd, "%s gets no codes, because it was named with --no-content-code before. To publish them, run: %s",
+			a.path, archive.CodesCommand(s.cmd, a.path, signing.Code))
+	} else {
+		err = s.tellCodes(a, statement, result)
+	}
 	for _, warning := range result.Warnings {
 		cli.Note(s.cmd, "%s", warning)
 	}
@@ -168,7 +211,7 @@ func (s *severalSigner) tellSigned(a *artifact, result *archive.Result) error {
 }
 
 // tellCodes says which codes the run has published for a file, as [publisher.complete] does.
-func (s *severalSigner) tellCodes(a *artifact, statement signing.Statement, result *archive.Result) error {
+func (s *namedSigner) tellCodes(a *artifact, statement signing.Statement, result *archive.Result) error {
 	plan := signing.Plan{MediaType: a.mime, Type: s.kind, Consent: consentOf(s.cmd)}
 	p := s.publisherOf(a)
 	p.made = result.Made
@@ -230,12 +273,12 @@ func writtenFrom(proven *client.ProvenAssertion, link string) *client.Written {
 
 // finish prints what concerns the whole run, and returns the error that ends the command. stopped
 // is why the run has ended early, or nil.
-func (s *severalSigner) finish(run string, stopped error) error {
+func (s *namedSigner) finish(run string, stopped error) error {
 	first := slices.Index(s.told, false)
 	ended := cmp.Or(stopped, s.worst)
 	if stopped != nil && first >= 0 && s.cmd.Context().Err() == nil {
-		printFileError(s.cmd, s.artifacts[first].path, stopped)
-		ended = &cli.Exit{Code: exitOf(stopped).Code}
+		s.fail(s.artifacts[first], stopped)
+		ended = s.worst
 		untold := slices.DeleteFunc(slices.Clone(s.told), func(isTold bool) bool { return isTold })
 		if further := len(untold) - 1; further > 0 {
 			cli.Note(s.cmd, "Stopped without an answer about %s. It is safe to run the command again with all the "+
