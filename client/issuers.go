@@ -241,6 +241,9 @@ type NewAPIKey struct {
 	Label   string    `json:"label"`
 	Scopes  []string  `json:"scopes,omitzero"`  // nil: all
 	Expires time.Time `json:"expires,omitzero"` // zero: never
+	// Succeeds is the ID of a key that this one will replace, so that both are the same maker of runs. That
+	// key stays valid. Only a home with [Policy.Runs] accepts it.
+	Succeeds string `json:"succeeds,omitzero"`
 }
 
 // OwnAPIKey is what a node tells an API key about itself.

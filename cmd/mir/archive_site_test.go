@@ -250,7 +250,7 @@ func testFirstRunAsks(t *testing.T, n *newsroom) {
 	n.run(1, "echo n"+withDetail, "Add codes to 1 file that you have signed before? [y/N]")
 	n.write("old/d.jpg", photo(383, 120, ""))
 	n.run(1, "echo n"+withDetail, "Sign 1 file, and add codes to 1 file that you have signed before? [y/N]")
-	n.run(0, "mir assertion match old/c.jpg --dry-run", "would be filled in: content code")
+	n.run(0, "mir assertion match old/c.jpg --dry-run", " bytes, content code ")
 	n.run(0, "echo y"+withDetail, "(signed: 1, codes added: 1)")
 	n.wantDetail(photo(382, 400, ""))
 }

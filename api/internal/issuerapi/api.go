@@ -46,8 +46,8 @@ type Domains interface {
 // APIKeys manages an issuer's API keys.
 type APIKeys interface {
 	APIKeys(ctx context.Context, id string) ([]hosted.APIKey, error)
-	NewAPIKey(ctx context.Context, id, label string, scopes []hosted.Scope, expires time.Time) (secret string,
-		key hosted.APIKey, err error)
+	NewAPIKey(ctx context.Context, id, predecessor, label string, scopes []hosted.Scope,
+		expires time.Time) (secret string, key hosted.APIKey, err error)
 	RotateAPIKey(ctx context.Context, id, keyID string, overlap time.Duration) (secret string, key hosted.APIKey,
 		err error)
 	RevokeAPIKey(ctx context.Context, id, keyID string) error

@@ -56,13 +56,14 @@ type NewAPIKey struct {
 }
 
 // DecodeNewAPIKey parses a request for an API key. Without scopes it has the usual ones.
-func DecodeNewAPIKey(document []byte) (k NewAPIKey, err error) {
+// further are the members that only one route takes.
+func DecodeNewAPIKey(document []byte, further ...wire.Slot) (k NewAPIKey, err error) {
 	var scopes []string
-	err = wire.ReadShape(document, wire.IssuerLimits, labelHint, wire.Shape{
+	err = wire.ReadShape(document, wire.IssuerLimits, labelHint, append(wire.Shape{
 		{Name: "label", Required: true, Take: wire.TakeText(&k.Label)},
 		{Name: "scopes", Take: wire.TakeTexts(&scopes, maxScopes)},
 		{Name: "expires", Take: wire.TakeTime(&k.Expires)},
-	})
+	}, further...))
 	for _, scope := range scopes {
 		k.Scopes = append(k.Scopes, hosted.Scope(scope))
 	}
@@ -74,11 +75,14 @@ func DecodeNewAPIKey(document []byte) (k NewAPIKey, err error) {
 
 // createAPIKey is POST /issuers/{issuerId}/api-keys.
 func (a *API) createAPIKey(c *gin.Context, id string) (any, error) {
-	k, err := wire.DecodeBody(a.Wire, c, DecodeNewAPIKey)
+	var predecessor string
+	k, err := wire.DecodeBody(a.Wire, c, func(document []byte) (NewAPIKey, error) {
+		return DecodeNewAPIKey(document, wire.Slot{Name: "succeeds", Take: wire.TakeText(&predecessor)})
+	})
 	if err != nil {
 		return nil, err
 	}
-	secret, key, err := a.APIKeys.NewAPIKey(c.Request.Context(), id, k.Label, k.Scopes, k.Expires)
+	secret, key, err := a.APIKeys.NewAPIKey(c.Request.Context(), id, predecessor, k.Label, k.Scopes, k.Expires)
 	auth.RowOf(c).Target = key.ID
 	return FreshKeyAnswer(secret, key, err)
 }

@@ -155,6 +155,13 @@ func (r *replacement) copyOrRotate(model *client.APIKey, overlap time.Duration) 
 		return r.rotate(model.ID, overlap)
 	}
 	draft := client.NewAPIKey{Label: model.Label, Scopes: model.Scopes, Expires: model.ExpiresAt}
+	about, _, err := cli.Get[client.Node](r.home, "/node")
+	if err != nil {
+		return nil, nil, err
+	}
+	if about.Policy.Runs { // the new key takes over the runs and the saved rules
+		draft.Succeeds = model.ID
+	}
 	made, raw, err := cli.Send[client.FreshAPIKey](r.home, http.MethodPost, r.keys, draft)
 	switch statusOf(err) {
 	case http.StatusTooManyRequests, http.StatusBadRequest, http.StatusForbidden:

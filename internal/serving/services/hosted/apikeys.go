@@ -265,12 +265,13 @@ func (h *Issuers) updateLastUses(d *document) {
 }
 
 // NewAPIKey makes an API key with at least one scope at the issuer's request, at most MaxKeysADay.
-// A zero expires means never. The caller has to ask May first (ActionNewAPIKey). Errors are a
-// refusal (Invalid, TooMany, and see [WithCaller]) and those of the store.
+// A zero expires means never. Unless predecessor is "", the key is the same maker of runs as the key
+// with that ID. The caller has to ask May first (ActionNewAPIKey). Errors are a refusal (Invalid,
+// NotFound, TooMany, and see [WithCaller]) and those of the store.
 func (h *Issuers) NewAPIKey(
-	ctx context.Context, id, label string, scopes []Scope, expires time.Time,
+	ctx context.Context, id, predecessor, label string, scopes []Scope, expires time.Time,
 ) (secret string, key APIKey, err error) {
-	return h.makeAPIKey(ctx, id, label, scopes, expires, func(d *document, now time.Time) error {
+	return h.makeAPIKey(ctx, id, predecessor, label, scopes, expires, func(d *document, now time.Time) error {
 		d.Made = slices.DeleteFunc(d.Made, func(at time.Time) bool { return now.Sub(at) >= day })
 		if len(d.Made) >= MaxKeysADay {
 			wait := max(d.Made[0].Add(day).Sub(now), time.Second)
@@ -291,13 +292,13 @@ func (h *Issuers) NewAPIKey(
 func (h *Issuers) GiveAPIKey(
 	ctx context.Context, id, label string, scopes []Scope, expires time.Time,
 ) (secret string, key APIKey, err error) {
-	return h.makeAPIKey(ctx, id, label, scopes, expires, func(*document, time.Time) error { return nil })
+	return h.makeAPIKey(ctx, id, "", label, scopes, expires, func(*document, time.Time) error { return nil })
 }
 
 // makeAPIKey makes an API key. check may refuse it, and records in its copy of the document that
 // the key was made.
 func (h *Issuers) makeAPIKey(
-	ctx context.Context, id, label string, scopes []Scope, expires time.Time,
+	ctx context.Context, id, predecessor, label string, scopes []Scope, expires time.Time,
 	check func(d *document, now time.Time) error,
 ) (secret string, key APIKey, err error) {
 	now := h.options.Now().UTC().Truncate(time.Millisecond)
@@ -319,6 +320,13 @@ func (h *Issuers) makeAPIKey(
 	secret, fresh := h.newKey(label, scopes, expires.UTC(), now)
 	if err := attribute(ctx, &fresh, made); err != nil {
 		return "", APIKey{}, err
+	}
+	if predecessor != "" {
+		_, old, err := issuer.apiKey(predecessor)
+		if err != nil {
+			return "", APIKey{}, err
+		}
+		fresh.First = old.maker()
 	}
 	made.APIKeys = append(made.APIKeys, fresh)
 	err = h.rewrite(ctx, issuer, func(d *document) { d.APIKeys, d.Made = made.APIKeys, made.Made })

@@ -55,7 +55,7 @@ func TestSecrets(t *testing.T) {
 	f := newFakes(t)
 	h := f.open(t)
 	id, first := create(t, h, "News")
-	second, key, err := h.NewAPIKey(t.Context(), id, "build server",
+	second, key, err := h.NewAPIKey(t.Context(), id, "", "build server",
 		[]hosted.Scope{hosted.ScopeWrite, hosted.ScopeLookup, hosted.ScopeWrite}, time.Time{})
 	if err != nil || !slices.Equal(key.Scopes, []hosted.Scope{hosted.ScopeLookup, hosted.ScopeWrite}) {
 		t.Fatalf("the new key is %+v, %v, want its two scopes once each, in order", key, err)
@@ -120,7 +120,7 @@ func TestKeyBounds(t *testing.T) {
 		"bidi label":    {"a\u202eb", scopes, time.Time{}},
 		"past":          {"", scopes, now().Add(-time.Hour)},
 	} {
-		_, _, err := h.NewAPIKey(t.Context(), id, c.label, c.scopes, c.expires)
+		_, _, err := h.NewAPIKey(t.Context(), id, "", c.label, c.scopes, c.expires)
 		wantKind(t, name, err, refusal.Invalid)
 	}
 	for i := range hosted.DefaultMaxAPIKeys - 1 {
@@ -128,7 +128,7 @@ func TestKeyBounds(t *testing.T) {
 			t.Fatalf("key %d: %v", i+2, err)
 		}
 	}
-	_, _, err := h.NewAPIKey(t.Context(), id, "", scopes, time.Time{})
+	_, _, err := h.NewAPIKey(t.Context(), id, "", "", scopes, time.Time{})
 	wantKind(t, "a 33rd key", err, refusal.Invalid)
 	if list, err := h.APIKeys(t.Context(), id); err != nil || len(list) != 32 {
 		t.Errorf("%d keys, %v", len(list), err)
@@ -144,7 +144,7 @@ func TestKeysADay(t *testing.T) {
 		id, _ := create(t, h, "News")
 		scopes := []hosted.Scope{hosted.ScopeLookup}
 		for i := range hosted.MaxKeysADay {
-			_, key, err := h.NewAPIKey(t.Context(), id, "", scopes, time.Time{})
+			_, key, err := h.NewAPIKey(t.Context(), id, "", "", scopes, time.Time{})
 			if err != nil {
 				t.Fatalf("key %d: %v", i+1, err)
 			}
@@ -154,7 +154,7 @@ func TestKeysADay(t *testing.T) {
 			time.Sleep(time.Minute)
 		}
 		h = f.open(t) // a restart
-		_, _, err := h.NewAPIKey(t.Context(), id, "", scopes, time.Time{})
+		_, _, err := h.NewAPIKey(t.Context(), id, "", "", scopes, time.Time{})
 		wantKind(t, "one key too many", err, refusal.TooMany)
 		var refused *refusal.Error
 		if !errors.As(err, &refused) || refused.RetryAfter != 24*time.Hour-hosted.MaxKeysADay*time.Minute {
@@ -168,10 +168,10 @@ func TestKeysADay(t *testing.T) {
 			t.Errorf("rotating: %v", err)
 		}
 		time.Sleep(refused.RetryAfter)
-		if _, _, err := h.NewAPIKey(t.Context(), id, "", scopes, time.Time{}); err != nil {
+		if _, _, err := h.NewAPIKey(t.Context(), id, "", "", scopes, time.Time{}); err != nil {
 			t.Errorf("a day later: %v", err)
 		}
-		_, _, err = h.NewAPIKey(t.Context(), id, "", scopes, time.Time{})
+		_, _, err = h.NewAPIKey(t.Context(), id, "", "", scopes, time.Time{})
 		wantKind(t, "a second one then", err, refusal.TooMany)
 	})
 }
@@ -183,7 +183,7 @@ func TestExpiryAndUse(t *testing.T) {
 		h := f.open(t)
 		run(t, h)
 		id, _ := create(t, h, "News")
-		secret, key, err := h.NewAPIKey(t.Context(), id, "", []hosted.Scope{hosted.ScopeLookup},
+		secret, key, err := h.NewAPIKey(t.Context(), id, "", "", []hosted.Scope{hosted.ScopeLookup},
 			time.Now().Add(3*time.Hour))
 		if err != nil {
 			t.Fatal(err)
@@ -276,7 +276,7 @@ func TestOverlap(t *testing.T) {
 		h := f.open(t, func(o *hosted.Options) { o.Policy.MaxAPIKeys = 3 })
 		id, _ := create(t, h, "News")
 		wide := []hosted.Scope{hosted.ScopeEvents, hosted.ScopeLookup}
-		old, key, err := h.NewAPIKey(t.Context(), id, "shop", wide, time.Time{})
+		old, key, err := h.NewAPIKey(t.Context(), id, "", "shop", wide, time.Time{})
 		if err != nil {
 			t.Fatal(err)
 		}

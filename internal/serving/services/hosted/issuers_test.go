@@ -239,7 +239,7 @@ func TestInterruptedCreate(t *testing.T) {
 		_, err := h.Authenticate(key)
 		wantKind(t, "a key of the lost document", err, refusal.Unauthenticated)
 		wantKind(t, "writing", h.May(id, hosted.ActionCreate), 0)
-		secret, _, err := h.NewAPIKey(t.Context(), id, "again", []hosted.Scope{hosted.ScopeWrite}, time.Time{})
+		secret, _, err := h.NewAPIKey(t.Context(), id, "", "again", []hosted.Scope{hosted.ScopeWrite}, time.Time{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -287,7 +287,7 @@ func TestConcurrentChanges(t *testing.T) {
 			if _, err := h.SetName(t.Context(), id, fmt.Sprint("News ", i)); err != nil {
 				t.Error(err)
 			}
-			if _, _, err := h.NewAPIKey(t.Context(), id, fmt.Sprint(i), []hosted.Scope{hosted.ScopeLookup},
+			if _, _, err := h.NewAPIKey(t.Context(), id, "", fmt.Sprint(i), []hosted.Scope{hosted.ScopeLookup},
 				time.Time{}); err != nil {
 				t.Error(err)
 			}
