@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,12 +12,12 @@ import (
 // FlagYes answers all of a command's questions with yes.
 const FlagYes = "yes"
 
-// Attended reports whether a person can see a question and answer it. Questions go to standard error,
-// so it does not matter where the output goes, or whether it is JSON.
+// Attended reports whether a person can answer a question. It does not matter where the output goes, or
+// whether it is JSON.
 func Attended(cmd *cobra.Command) bool {
-	_, typed := Terminal(cmd.InOrStdin())
+	keyboard, typed := Terminal(cmd.InOrStdin())
 	_, shown := Terminal(cmd.ErrOrStderr())
-	return typed && shown
+	return typed && (shown || isInForeground(keyboard))
 }
 
 // SaidYes reports whether the command was given --yes.
@@ -28,7 +29,15 @@ func MayAsk(cmd *cobra.Command) bool { return Attended(cmd) && !SaidYes(cmd) }
 
 // Confirm asks a question, and reports whether the answer is yes. The only error is ErrInterrupted.
 func Confirm(cmd *cobra.Command, question string) (bool, error) {
-	fmt.Fprint(cmd.ErrOrStderr(), question, " [y/N] ")
+	screen := cmd.ErrOrStderr()
+	if _, shown := Terminal(screen); !shown && Attended(cmd) { // as with 2>&1 | tee log
+		if terminal, err := os.OpenFile(ownTerminal, os.O_WRONLY, 0); err == nil {
+			defer terminal.Close() //nolint:errcheck // a terminal buffers nothing
+			screen = terminal
+			question = "The output of " + cmd.CommandPath() + " has the details. " + question
+		}
+	}
+	fmt.Fprint(screen, question, " [y/N] ")
 	answers := make(chan string, 1)
 	go func() { // a terminal read cannot be cancelled, so the goroutine may stay
 		answer, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // no answer means no

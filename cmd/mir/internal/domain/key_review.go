@@ -64,7 +64,7 @@ func confirm(cmd *cobra.Command, found risk, record, question string) error {
 		return cli.Rejected(cli.WithHint("the "+record+" was not sent", hint))
 	case found == harmful:
 		return cli.Rejected(cli.WithHint(
-			"the "+record+" was not sent, because it can do permanent harm and there is no terminal to ask at", hint))
+			"the "+record+" was not sent, because it can do permanent harm and nobody is there to confirm it", hint))
 	}
 	return nil
 }
