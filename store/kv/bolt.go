@@ -51,6 +51,16 @@ type Bolt struct {
 // target is missing is an error.
 // Errors: ErrLocked, *CorruptError, and those of the operating system.
 func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
+	return openOrCreate(path, lockTimeout, mapBytes)
+}
+
+// OpenSmallBolt is [OpenBolt] for a command's own file. It takes only as much address space as the file
+// needs, so a write that grows the file waits for all reads.
+func OpenSmallBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
+	return openOrCreate(path, lockTimeout, 0)
+}
+
+func openOrCreate(path string, lockTimeout time.Duration, mapped int) (*Bolt, error) {
 	switch info, err := os.Stat(path); {
 	case errors.Is(err, fs.ErrNotExist):
 		if err := deadlink.Check(path); err != nil {
@@ -62,7 +72,7 @@ func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 	case err == nil && info.Size() == 0:
 		return nil, &CorruptError{File: path, Reason: "it is empty"}
 	}
-	return openBolt(path, lockTimeout)
+	return openBolt(path, lockTimeout, mapped)
 }
 
 // createBolt creates a file without buckets, whole or not at all.
@@ -70,7 +80,7 @@ func createBolt(path string, lockTimeout time.Duration) error {
 	unfinished := path + ".new"
 	_ = os.Remove(unfinished)   // of an attempt that was killed
 	defer os.Remove(unfinished) //nolint:errcheck // it is gone after a success
-	db, err := openBolt(unfinished, lockTimeout)
+	db, err := openBolt(unfinished, lockTimeout, 0)
 	if err == nil {
 		err = db.Close()
 	}
@@ -86,8 +96,9 @@ func createBolt(path string, lockTimeout time.Duration) error {
 	return atomicfile.SyncDir(filepath.Dir(path))
 }
 
-// openBolt opens a file, and fills one that is missing or empty in place.
-func openBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
+// openBolt opens a file, and fills one that is missing or empty in place. mapped is the least size of
+// its memory map, in bytes.
+func openBolt(path string, lockTimeout time.Duration, mapped int) (*Bolt, error) {
 	absolute, err := filepath.Abs(path)
 	if err != nil {
 		return nil, err
@@ -99,7 +110,7 @@ func openBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 		NoFreelistSync:  true, // so that opening writes nothing; each commit decides for itself
 		FreelistType:    bbolt.FreelistMapType,
 		PageSize:        pageBytes,
-		InitialMmapSize: mapBytes,
+		InitialMmapSize: mapped,
 		OpenFile: func(name string, flag int, mode os.FileMode) (*os.File, error) {
 			file, err := os.OpenFile(name, flag, mode)
 			opened = file

@@ -63,9 +63,9 @@ func openCache(folder string) (*cache, error) {
 	if err := keyfile.MakeFolder(folder); err != nil {
 		return nil, c.explain(err)
 	}
-	db, err := kv.OpenBolt(c.path, time.Second)
+	db, err := kv.OpenSmallBolt(c.path, time.Second)
 	if _, damaged := errors.AsType[*kv.CorruptError](err); damaged && os.Remove(c.path) == nil {
-		db, err = kv.OpenBolt(c.path, time.Second) // this run reads all files again
+		db, err = kv.OpenSmallBolt(c.path, time.Second) // this run reads all files again
 	}
 	if errors.Is(err, kv.ErrLocked) {
 		return nil, cli.Unreachable(cli.WithHint("another run is using "+c.path, "Wait until it has ended."))
