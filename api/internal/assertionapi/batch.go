@@ -77,7 +77,7 @@ func (a *API) writeBatch(c *gin.Context) error {
 	for _, item := range items {
 		item.run = run
 		if item.err == nil {
-			item.err = a.chargeItem(c, &caller, item)
+			item.err = a.chargeItem(c, &caller, item, len(items) == 1)
 		}
 		if item.err == nil {
 			writers.Go(func() error {
@@ -160,9 +160,10 @@ func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
 
 // chargeItem counts a write against a verified domain's budget for imports, and otherwise against the
 // budget of its own route. Revocations count for the API key, so that no other key can prevent them.
-func (a *API) chargeItem(c *gin.Context, caller *hosted.Caller, item *batchItem) error {
+// A write that comes alone is no import, so an urgent denial does not wait for a whole archive.
+func (a *API) chargeItem(c *gin.Context, caller *hosted.Caller, item *batchItem, isAlone bool) error {
 	imports, key := a.Limit.ImportOf(caller, hosted.UseWrites)
-	if imports == nil {
+	if imports == nil || isAlone {
 		return item.spend(c, caller)
 	}
 	if item.outcome == writeRevoked {

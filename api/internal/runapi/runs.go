@@ -28,11 +28,15 @@ func (a *API) listRuns(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	actor, err := a.Auth.ActorWith(c, eitherKind...)
+	kind, scopes := client.RunKind(values.Get("kind")), eitherKind
+	if kind == client.EventsRun { // so that a refusal names the scope that helps
+		scopes = []hosted.Scope{hosted.ScopeManage}
+	}
+	actor, err := a.Auth.ActorWith(c, scopes...)
 	if err != nil {
 		return err
 	}
-	list, err := a.Runs.List(c.Request.Context(), actor, client.RunKind(values.Get("kind")), page)
+	list, err := a.Runs.List(c.Request.Context(), actor, kind, page)
 	if err != nil {
 		return err
 	}

@@ -100,7 +100,11 @@ func (r *Rules) follow(ctx context.Context, state store.AssertionState) (client.
 			row.SupersededBy = protocol.AssertionID(*state.SupersededBy)
 			break
 		}
-		if state, err = r.Store.Assertion(ctx, *state.SupersededBy); err != nil {
+		state, err = r.Store.Assertion(ctx, *state.SupersededBy)
+		if errors.Is(err, store.ErrNotFound) { // the operator has purged it
+			break
+		}
+		if err != nil {
 			return row, err
 		}
 	}
