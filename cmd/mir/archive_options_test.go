@@ -38,7 +38,7 @@ func testWiderOptions(t *testing.T, n *newsroom) {
 		"mir assert link --type ISSUED_BY",
 	} {
 		n.write(fmt.Sprintf("photos/%d.txt", i), fmt.Sprint("wider ", i))
-		n.run(1, slip, "drafts/b.txt "+heldByRule, "(signed: 1, ", "photos include --exclude /drafts", "--yes")
+		n.run(1, slip, "drafts/b.txt "+heldByRule, "(signed: 1, ", "removes the saved --exclude /drafts for photos", "--yes")
 	}
 	for range 2 {
 		n.run(1, "mir assert photos --type METHOD --scope camera", "drafts/b.txt "+heldByRule)
@@ -53,7 +53,8 @@ func testWiderOptions(t *testing.T, n *newsroom) {
 	if n.claim("wider draft") != nil {
 		t.Fatal("a run has signed a draft without a yes")
 	}
-	n.run(0, signPhotos+"--yes", "(signed: 1, already signed: 5)")
+	n.run(2, signPhotos+"--exclude tmp", "matches nothing", "A yes removes the saved --exclude /drafts for photos")
+	n.run(0, signPhotos+"--yes", "(signed: 1, already signed: 5)", "--yes removes the saved --exclude /drafts for photos")
 	n.write("photos/drafts/c.txt", "wider second draft")
 	n.run(0, signPhotos, "(signed: 1, already signed: 6)")
 	n.run(2, "echo damaged > .mir/sources.json; "+signPhotos, "the options of earlier runs cannot be read")
@@ -82,6 +83,7 @@ func testWordsThatCannotBeMeant(t *testing.T, n *newsroom) {
 	n.run(2, claim+"photos --exclude drafts,private", "--exclude drafts,private matches nothing, so nothing was signed")
 	n.run(2, claim+"photos --exclude draft", "--exclude draft matches nothing")
 	n.run(0, atTerminal(t, "n", claim+"photos --exclude draft | tee log"), "matches nothing", "Sign 5 files? [y/N]", "nothing was signed")
+	n.run(0, atTerminal(t, "n", claim+"photos 2>&1 | tee log"), "Sign 5 files? [y/N]", "nothing was signed")
 	n.run(0, "test ! -e .mir/sources.json")
 
 	const others = " --exclude photos/private --exclude '[2024] old'"
@@ -95,6 +97,12 @@ func testWordsThatCannotBeMeant(t *testing.T, n *newsroom) {
 	// The folders above an argument are not compared.
 	n.write("tmp/pictures/g.txt", "words g", "tmp/pictures/tmp/h.txt", "words h")
 	n.run(0, claim+"tmp/pictures --exclude tmp", "(signed: 1, not selected: 1)")
+
+	// An exclusion is also saved if a wildcard has named the files. The cache needs little address space.
+	n.write("flat/i.txt", "words i", "flat/draft-j.txt", "words j")
+	n.run(0, "ulimit -v 8000000; "+claim+"flat/* --exclude 'draft-*'", "(signed: 1, not selected: 1)")
+	n.run(1, claim+"flat/*", heldByRule+" --exclude 'draft-*' of flat")
+	n.run(1, claim+"flat", heldByRule)
 }
 
 // testNarrowerOptions expects an exclusion to stay, and other narrower options only if the next run
@@ -142,7 +150,7 @@ func testOverlappingSources(t *testing.T, n *newsroom) {
 	n.run(0, nightly+"; ln -s all/ph link", "(signed: 1, ")
 	for i, way := range []string{"all/ph/*", "link/2026", "all", "all/ph/*/*.txt --skip-signed"} {
 		n.write("all/ph/2026/new.txt", fmt.Sprint("overlap ", i))
-		n.run(1, claim+way, heldByRule, "(signed: 1, ", "all/ph include --exclude drafts", "--yes")
+		n.run(1, claim+way, heldByRule, "(signed: 1, ", "--exclude drafts of all/ph", "--yes")
 		n.run(1, claim+way, heldByRule)
 	}
 	n.write("all/ph/d.txt", "overlap d")
@@ -162,7 +170,14 @@ func testOverlappingSources(t *testing.T, n *newsroom) {
 	// A denial and a copy of a finished file are not held.
 	n.write("all/ph/drafts/h.txt", "overlap h", "all/ph/drafts/j.txt", "overlap j", "all/ph/z.txt", "overlap j")
 	n.run(0, "mir assert all/ph/drafts/h.txt --type NOT_ISSUED_BY; rm all/ph/drafts/h.txt")
-	n.run(0, claim+"all/ph/drafts/j.txt all/ph/z.txt --skip-signed", "(signed: 1, duplicate: 1)")
+	n.run(0, claim+"all/ph/drafts/j.txt all/ph/z.txt --skip-signed --json", `{"file":"all/ph/z.txt","outcome":"signed"`)
+
+	// A yes to deny a folder does not let its files be claimed.
+	n.write("all/ph/drafts/fakes/n.txt", "overlap n")
+	n.run(0, "mir assert all/ph/drafts/fakes --type NOT_ISSUED_BY --yes", "(signed: 1)")
+	n.write("all/ph/drafts/fakes/o.txt", "overlap o")
+	n.run(1, claim+"all/ph/drafts/fakes/o.txt", "o.txt "+heldByRule)
+	n.run(1, claim+"all/ph/drafts/fakes", "o.txt "+heldByRule)
 
 	// A yes for named files saves nothing. One for a folder holds inside that folder, for the rules of that time.
 	n.run(0, claim+"all/ph/drafts/b.txt --yes")
@@ -179,12 +194,17 @@ func testOverlapAsks(t *testing.T, n *newsroom) {
 	n.write("photos/2026/a.txt", "overlap asked a", "photos/drafts/c.txt", "overlap asked c")
 	n.run(0, signPhotos+"--exclude drafts; mir assert photos/2026 --type ISSUED_BY")
 	n.write("photos/2026/drafts/b.txt", "overlap asked b", "photos/d.txt", "overlap asked d")
-	n.run(1, answer("n", "photos/2026"), "include --exclude drafts.", "photos/2026/drafts/b.txt "+heldByRule, "nothing was signed")
+	n.run(1, answer("n", "photos/2026"), "also applies to later runs", "photos/2026/drafts/b.txt "+heldByRule, "nothing was signed")
 	n.run(1, answer("n", "photos/drafts/c.txt photos/d.txt"), "photos/drafts/c.txt "+heldByRule, "Sign 2 files? [y/N]", "nothing was signed")
 	n.run(0, answer("y", "photos/drafts/c.txt photos/d.txt"), "photos/drafts/c.txt", "To undo this run")
 	n.run(0, answer("y", "photos/2026"), "(signed: 1, already signed: 1)")
 	n.write("photos/2026/drafts/e.txt", "overlap asked e")
 	n.run(0, "mir assert photos/2026 --type ISSUED_BY", "(signed: 1, ")
+
+	// The question names every rule that the yes would lift.
+	n.write("quiet/drafts/f.jpg", photo(454, 120, ""))
+	n.run(0, "mir assert quiet --type ISSUED_BY --exclude drafts --no-content-code")
+	n.run(1, answer("n", "quiet/drafts/f.jpg"), "--exclude drafts of quiet, and "+heldByRule+" --no-content-code")
 
 	// A copy of a fake is held even if it is named alone.
 	n.write("fake.jpg", photo(455, 300, ""), "copy.jpg", photo(455, 180, ""), "own.jpg", photo(456, 120, ""))

@@ -81,6 +81,16 @@ func testRunsOfOthers(t *testing.T, n *newsroom) {
 		t.Error("undoing other runs has revoked the laptop's archive")
 	}
 
+	// A successor that says something else is no part of the run.
+	n.write("pair/h.txt", "others h", "pair/i.txt", "others i")
+	id = runID.FindString(n.run(0, "mir assert pair --type ISSUED_BY"))
+	n.run(2, "mir assertion revoke "+id, "mir assertion revoke --run "+id)
+	n.run(0, "mir assertion supersede --context Corrected "+n.claim("others h").ID)
+	successor := "mir assertion revoke " + n.claim("others h").ID
+	n.run(1, "mir assertion revoke --run "+id, "(revoked: 1, failed: 1)", successor)
+	n.run(0, "mir issuer runs | grep pair | grep -v undone; "+successor)
+	n.run(0, "mir assertion revoke --run "+id+"; mir issuer runs | grep pair", "(already revoked: 2)", "undone")
+
 	// Without names, the home learns neither the source nor its rules.
 	n.write("secret/f.txt", "others f", "secret/embargo/g.txt", "others g")
 	n.run(0, "mir assert secret --type ISSUED_BY --exclude embargo --no-filename", "(signed: 1, ")
@@ -88,7 +98,7 @@ func testRunsOfOthers(t *testing.T, n *newsroom) {
 	n.serve(n)
 	n.publishPhotos(520, "/a.jpg")
 	n.publish("/s/TOKEN/feed?key=TOKEN", "<rss><channel><item><link>SITE/a</link></item></channel></rss>", "/a", story(`<img src="/a.jpg">`))
-	n.run(0, `mir assert "https://$DOMAIN/s/TOKEN/feed?key=TOKEN" --type ISSUED_BY --delay 0s`, "(signed: 1)")
+	n.run(0, `mir assert "https://$DOMAIN/s/TOKEN/feed?key=TOKEN" --type ISSUED_BY --delay 0s --exclude members`, "(signed: 1)")
 	kept := n.run(0, `for route in runs sources; do curl -sf -H "x-api-key: $(cat desk.key)" $MIR_NODE/issuers/`+issuer+`/$route; done`,
 		`"source":"`+n.domain+`"`, `"source":"https://`+n.domain)
 	if strings.Contains(kept, "secret") || strings.Contains(kept, "embargo") || strings.Contains(kept, "TOKEN") {

@@ -184,7 +184,15 @@ func (c *cell) signHonestly() {
 
 func (c *cell) forgetTheOption() {
 	c.addForbidden("new.jpg", 2)
-	output, _ := c.sign(c.way.forgetful)
+	output, ok := c.sign(c.way.forgetful)
+	reason, succeeds := heldByRule+" "+c.rule.option, false
+	if c.rule.name == "denial" { // that is no failure of a folder or a website
+		reason = "a file that you have denied"
+		succeeds = !strings.Contains(c.way.forgetful, "NEW")
+	}
+	if ok != succeeds || !strings.Contains(output, reason) {
+		c.fault("without the option, the command does not say %q, or has the wrong exit code:\n%s", reason, output)
+	}
 	for _, name := range []string{"old.jpg", "new.jpg"} {
 		content := c.pictures[c.rule.folder+name]
 		if c.claim(content) != nil && (c.rule.name != "codes" || len(c.codesOf(content)) > 0) {

@@ -3,6 +3,7 @@ package archive
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/amount"
@@ -40,9 +41,11 @@ func (r *run) agree(args []string, sourcesOf func(trial *run) ([]source, error),
 	isUnmatched := len(r.rules.unmatched) > 0
 	mayBeDenied := r.isAlone && r.Type == protocol.IssuedBy
 	switch {
+	case r.Yes && len(r.rules.forgotten) > 0:
+		cli.Note(r.cmd, "warning: --yes removes the saved %s.", strings.Join(union(r.rules.forgotten), ", and "))
 	case r.Yes:
 	case !cli.MayAsk(r.cmd) && isUnmatched:
-		return errUnmatched(r.rules.unmatched)
+		return r.rules.errUnmatched()
 	case cli.MayAsk(r.cmd) && (isFirst || isUnmatched || mayBeDenied || slices.ContainsFunc(args, r.rules.mayHold)):
 		r.Yes, err = r.ask(sourcesOf, isFirst)
 		if err == nil && r.Yes {

@@ -183,7 +183,7 @@ func newRun(cmd *cobra.Command, o Options, c *cache, names []string) *run {
 	}
 	return &run{
 		Options: o, cmd: cmd, cache: c, home: newHome(cmd, &node), journal: j, rules: new(rulebook),
-		held:   heldFiles{reasons: map[string]string{}, by: map[*savedSource]map[string]bool{}},
+		held:   heldFiles{reasons: map[string][]string{}, by: map[*savedSource]map[string]bool{}},
 		listed: approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}
 }

@@ -15,8 +15,8 @@ import (
 // checkArguments refuses an argument that lies inside another, or that repeats another beside an
 // --exclude. Such arguments are nearly always what a shell has made of a pattern.
 func checkArguments(args []string, hasExclusion bool) error {
-	const hint = "Put each pattern in quotation marks, so that the shell does not expand it, and repeat the flag " +
-		"for each one: --exclude 'drafts/*' --exclude private. If you do mean both arguments, use two commands."
+	const hint = "If you mean both, use two commands. If the shell has expanded a pattern, put it in quotation marks, " +
+		"and repeat the flag for each one: --exclude 'drafts/*' --exclude private"
 	named := map[string]string{} // by place
 	var paths []string
 	for _, arg := range args {
@@ -81,8 +81,8 @@ func (r *run) unmatchedExclusions(args []string) ([]string, error) {
 }
 
 // errUnmatched returns the error for exclusions that match nothing.
-func errUnmatched(options []string) error {
-	return cli.WithHint(strings.Join(options, " matches nothing, and ")+" matches nothing, so nothing was signed",
+func (b *rulebook) errUnmatched() error {
+	return cli.WithHint(strings.Join(b.unmatched, " matches nothing, and ")+" matches nothing, so nothing was signed",
 		"Check the spelling, and repeat the flag for each pattern. --dry-run lists what the command would sign. If the "+
-			"pattern is meant for later files, run the command once at a terminal, or once with --yes.")
+			"pattern is meant for later files, run the command once at a terminal, or once with --yes."+b.describeForgotten())
 }

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -20,7 +19,7 @@ const mostShown = 10
 // heldFiles has the files that need a yes. Only add is safe for concurrent use.
 type heldFiles struct {
 	mu      sync.Mutex
-	reasons map[string]string // by the file's name
+	reasons map[string][]string // by the file's name
 	// by has each source whose rules have held a file, with the arguments that led to those files.
 	by map[*savedSource]map[string]bool
 }
@@ -28,7 +27,7 @@ type heldFiles struct {
 func (h *heldFiles) add(f *file, reason string, rules []*rule) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.reasons[f.name] = reason
+	h.reasons[f.name] = union(h.reasons[f.name], []string{reason})
 	for _, r := range rules {
 		if h.by[r.source] == nil {
 			h.by[r.source] = map[string]bool{}
@@ -37,28 +36,35 @@ func (h *heldFiles) add(f *file, reason string, rules []*rule) {
 	}
 }
 
-// describeRules names all options that the holding sources have and the command lacks, in whole sentences.
-func (h *heldFiles) describeRules() string {
-	var sentences []string
-	for source := range h.by {
-		sentences = append(sentences,
-			fmt.Sprintf("The saved rules of %s include %s.", source.name(), strings.Join(source.options(), " ")))
-	}
-	return strings.Join(union(sentences), " ")
-}
-
-// show names the first files, each with its reason.
+// show names the first files, each with its reasons.
 func (h *heldFiles) show(r *run) {
 	names := slices.Sorted(maps.Keys(h.reasons))
 	for _, name := range names[:min(len(names), mostShown)] {
-		cli.Note(r.cmd, "%s %s.", name, h.reasons[name])
+		cli.Note(r.cmd, "%s %s.", name, strings.Join(h.reasons[name], ", and "))
 	}
 	if len(names) > mostShown {
 		cli.Note(r.cmd, "Saved rules also hold %s.", amount.Count(len(names)-mostShown, "further file"))
 	}
-	if len(h.by) > 0 && r.named == nil {
-		cli.Note(r.cmd, "%s If you answer yes, they no longer apply to this command.", h.describeRules())
+	if len(names) > 0 && r.named == nil {
+		cli.Note(r.cmd, "A yes also applies to later runs.%s", r.rules.describeForgotten())
 	}
+}
+
+// describeForgotten returns a sentence about the rules that a yes removes, after a space, or "".
+func (b *rulebook) describeForgotten() string {
+	if len(b.forgotten) == 0 {
+		return ""
+	}
+	return " A yes removes the saved " + strings.Join(union(b.forgotten), ", and ") + "."
+}
+
+// reasonOf returns why rules hold a file. It names all of them, because one yes lifts them all.
+func reasonOf(rules []*rule) string {
+	var reasons []string
+	for _, r := range rules {
+		reasons = append(reasons, r.reason)
+	}
+	return strings.Join(slices.Compact(reasons), ", and ")
 }
 
 // holds reports whether rules keep a file or an article from being published. After a yes they do not, but
@@ -67,7 +73,7 @@ func (r *run) holds(f *file, rules []*rule) bool {
 	if len(rules) == 0 {
 		return false
 	}
-	r.held.add(f, rules[0].reason, rules)
+	r.held.add(f, reasonOf(rules), rules)
 	return !r.Yes
 }
 
@@ -82,7 +88,7 @@ func (r *run) findRules(f *file) {
 func (r *run) applyRules(files []*file) {
 	for _, f := range unsettled(files) {
 		if len(f.heldBy) > 0 && r.changeOf(f) != signedBefore && r.holds(f, f.heldBy) {
-			r.settle(f, leftOut, f.heldBy[0].reason)
+			r.settle(f, leftOut, reasonOf(f.heldBy))
 		}
 	}
 }
@@ -110,8 +116,8 @@ func (r *run) concludeRules() error {
 		return nil
 	case !r.Yes:
 		return cli.Rejected(cli.WithHint("saved rules have held "+amount.Count(len(r.held.reasons), "file"),
-			r.held.describeRules()+" Look for a mistyped or forgotten option. If you mean the change, run the "+
-				"command once at a terminal, or once with --yes."))
+			"Look for a forgotten option or a renamed folder. If you mean to sign these files, run the command once at a "+
+				"terminal, or once with --yes."+r.rules.describeForgotten()))
 	}
 	for other, args := range r.held.by {
 		for arg := range args {

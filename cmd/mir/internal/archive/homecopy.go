@@ -59,6 +59,9 @@ func (r *run) replaceCopies(sources []*savedSource) error {
 			if err != nil {
 				return err
 			}
+			if len(rulesOf(one, one.Usual))+len(rulesOf(one, one.Part))+len(one.Waives) == 0 {
+				rules = nil // so that thousands of plain folders cannot push out a rule
+			}
 			source := strings.ToValidUTF8(filepath.ToSlash(one.Source), "\uFFFD")
 			request.Sources = append(request.Sources, client.SavedRules{Source: source, Type: one.Type, Rules: rules})
 		}
@@ -67,7 +70,7 @@ func (r *run) replaceCopies(sources []*savedSource) error {
 			continue
 		}
 		fault := cli.FaultOf(err)
-		if fault.Refusal == nil || fault.Refusal.Temporary() {
+		if fault.Refusal == nil {
 			return err
 		}
 		cli.Note(r.cmd, "warning: your home keeps no copy of these options, so they hold only on this machine: %s.",

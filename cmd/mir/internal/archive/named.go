@@ -199,8 +199,8 @@ func (f *file) content() (_ *scan.File, free func()) {
 	return scanned, scanned.Forget
 }
 
-// settleNamed notes why a named file is not signed.
-func (f *file) settleNamed(what kind, reason string) {
+// settleNamed notes why a named file is not signed. subject is what the error calls the file.
+func (f *file) settleNamed(what kind, subject, reason string) {
 	f.settled = true
 	switch what {
 	case signedBefore:
@@ -208,7 +208,7 @@ func (f *file) settleNamed(what kind, reason string) {
 	case heldBack:
 		f.named.Err = cli.Rejected(&HeldError{reason})
 	case leftOut:
-		f.named.Err = cli.Rejected(cli.WithHint("it "+reason,
+		f.named.Err = cli.Rejected(cli.WithHint(subject+" "+reason,
 			"If you mean to sign the file, run the command at a terminal, or add --yes."))
 	}
 }
@@ -276,6 +276,7 @@ func (r *run) tellNamed(files []*file, stopped error) {
 	for _, f := range files {
 		result := &f.named.Result
 		if first := f.sameAs; first != nil {
+			first = cmp.Or(first.sameAs, first) // a held copy has given way to an allowed one
 			result.Earlier = first.status.Assertion
 			if result.Earlier == "" {
 				result.Err = first.named.Err

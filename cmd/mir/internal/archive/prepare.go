@@ -38,12 +38,13 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 		}
 		r.findRules(f)
 		if same := first[f.cached.Facts.Hash]; same != nil {
-			if len(f.heldBy) == 0 { // a copy among the drafts must not stop the finished picture
-				same.heldBy = nil
+			repeat := f
+			if len(same.heldBy) > 0 && len(f.heldBy) == 0 { // a copy among the drafts must not stop the finished picture
+				repeat, same = same, f
 			}
-			f.sameAs = same
-			r.settle(f, repeated, "is the same as "+same.name)
-			continue
+			repeat.sameAs = same
+			r.settle(repeat, repeated, "is the same as "+same.name)
+			f = same
 		}
 		first[f.cached.Facts.Hash] = f
 	}
@@ -134,7 +135,11 @@ func (r *run) choose(f *file) {
 // settle reports what has become of a file.
 func (r *run) settle(f *file, what kind, reason string) {
 	if f.named != nil {
-		f.settleNamed(what, reason)
+		subject := "it" // the caller names each of several files
+		if r.isAlone {
+			subject = f.name
+		}
+		f.settleNamed(what, subject, reason)
 		return
 	}
 	article := f.picture.article

@@ -3,7 +3,9 @@ package archive
 import (
 	"cmp"
 	"maps"
+	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // This file joins the options of a command with the saved rules, and saves the result.
@@ -11,7 +13,7 @@ import (
 // recall finds the rules that bind a run over these arguments. Their own sources get the run's options,
 // but nothing is saved yet.
 func (r *run) recall(args []string) (err error) {
-	b := &rulebook{sources: map[string]*savedSource{}, own: map[string]*savedSource{}}
+	b := &rulebook{kind: r.Type, sources: map[string]*savedSource{}, own: map[string]*savedSource{}}
 	r.rules = b
 	if b.saved, err = loadSources(r.Folder); err != nil {
 		return err
@@ -22,7 +24,8 @@ func (r *run) recall(args []string) (err error) {
 	if b.unmatched, err = r.unmatchedExclusions(args); err != nil {
 		return err
 	}
-	isNew := r.gather(args)
+	folders := r.foldersOfExcluded(args)
+	isNew := r.gather(slices.Concat(args, slices.Collect(maps.Keys(folders))))
 	for _, source := range b.sources {
 		source.rules = rulesOf(source, source.Usual)
 	}
@@ -30,15 +33,19 @@ func (r *run) recall(args []string) (err error) {
 		list.rules = slices.DeleteFunc(list.rules, func(one *rule) bool { return len(one.Include)+len(one.Credit) > 0 })
 	}
 	for arg, own := range b.own {
+		if given, isImplied := folders[arg]; isImplied {
+			own.follow(given, false)
+			continue
+		}
 		given := r.filterFor(arg)
 		if isNew[arg] && len(b.overlapping(arg)) == 1 { // there is no nightly run that it could stop
 			own.Part = given
 		}
+		if own.rules = own.beyond(given); len(own.rules) > 0 {
+			b.forgotten = append(b.forgotten, strings.Join(own.options(), " ")+" for "+own.name())
+		}
 		own.follow(given, r.Yes)
-		repeated := rulesOf(own, given) // these cannot hold anything
-		own.rules = slices.DeleteFunc(rulesOf(own, own.Usual), func(saved *rule) bool {
-			return slices.ContainsFunc(repeated, func(one *rule) bool { return one.option == saved.option })
-		})
+		own.rules = own.beyond(given)
 		if err := r.survey(arg, own); err != nil {
 			return err
 		}
@@ -50,6 +57,22 @@ func (r *run) recall(args []string) (err error) {
 		}
 	}
 	return err
+}
+
+// foldersOfExcluded returns the exclusions that the folders of named files have to keep. After a wildcard such
+// as photos/*, the folder itself is no argument.
+func (r *run) foldersOfExcluded(args []string) map[string]filter {
+	folders := map[string]filter{}
+	for _, arg := range args {
+		switch folder := filepath.Dir(arg); {
+		case !isFile(arg):
+		case r.excludesArgument(arg):
+			folders[folder] = filter{Exclude: r.filterFor(folder).Exclude, ExcludeCredit: r.ExcludeCredit}
+		case len(r.ExcludeCredit) > 0:
+			folders[folder] = filter{Exclude: folders[folder].Exclude, ExcludeCredit: r.ExcludeCredit}
+		}
+	}
+	return folders
 }
 
 // gather finds the source that counts for each folder and list, and gives each argument its own. One
@@ -81,7 +104,7 @@ func (r *run) gather(args []string) (isNew map[string]bool) {
 			earlier = cmp.Or(earlier, new(savedSource))
 			b.sources[place] = &savedSource{
 				Issuer: r.Issuer, Type: r.Type, Source: source, Layout: earlier.Layout,
-				savedRules: savedRules{Usual: earlier.Usual, Waives: maps.Clone(earlier.Waives)},
+				savedRules: savedRules{Usual: earlier.Usual},
 			}
 		}
 		b.own[arg] = b.sources[place]

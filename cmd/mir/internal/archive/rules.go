@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/protocol"
 )
 
 // This file applies the saved rules, so that a mistyped or forgotten option cannot publish what earlier
@@ -70,10 +71,12 @@ func rulesOf(source *savedSource, f filter) (rules []*rule) {
 // rulebook has the saved rules that bind a command. It is safe for concurrent use once the run has begun.
 type rulebook struct {
 	saved     *savedSources
+	kind      protocol.AssertionType  // of the run
 	sources   map[string]*savedSource // by [placeOf]
 	lists     []*savedSource          // the sitemaps and feeds of the websites that the command names
 	own       map[string]*savedSource // for each argument that is a folder or a website
 	unmatched []string                // the new exclusions that match nothing
+	forgotten []string                // the own sources' rules that the command does not repeat, and a yes removes
 }
 
 // heldBy returns the saved rules that forbid what a run would publish about a file or an article.
@@ -100,7 +103,9 @@ func (b *rulebook) heldBy(f *file, c candidate) (holding []*rule) {
 
 // isWaived reports whether a yes has lifted a rule for the argument that has led to a file.
 func (b *rulebook) isWaived(r *rule, f *file) bool {
-	waives := func(s *savedSource) bool { return s != nil && slices.Contains(s.Waives[r.source.Source], r.option) }
+	waives := func(s *savedSource) bool { // a yes to deny a folder must not let its files be claimed
+		return s != nil && s.Type == b.kind && slices.Contains(s.Waives[r.source.Source], r.option)
+	}
 	for _, folder := range around(b.sources, f.top) {
 		if waives(folder) {
 			return true

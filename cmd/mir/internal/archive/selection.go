@@ -97,18 +97,21 @@ func fromTopOf(arg string, patterns []string) []string {
 	return union(all)
 }
 
-// excludesArgument reports whether an exclusion covers a file or a folder that is an argument, by its
-// path from the working directory. The folders above a folder do not count, so that /tmp/photos can be
-// signed with --exclude tmp.
-func (s *Selection) excludesArgument(arg string) bool {
-	inner, found := pathInside(".", arg)
-	if !found {
+// excludesArgument reports whether an exclusion covers a file or a folder that is an argument. The folders
+// above it do not count, so that /tmp/photos can be signed with --exclude tmp. For a file, its own folder
+// counts, and so do all folders inside the working directory.
+func (s *Selection) excludesArgument(arg string) (isCovered bool) {
+	inner, isInside := pathInside(".", arg)
+	if !isInside {
 		inner = filepath.ToSlash(absolute(arg))
 	}
+	above := path.Dir(inner)
+	if isFile(arg) {
+		above = path.Dir(above)
+	}
 	patterns, _ := fromTop(s.exclude, ".") // they have been compiled before
-	isCovered := false
 	for _, p := range patterns {
-		if p.matchesPath(inner) && (isFile(arg) || !p.matchesPath(path.Dir(inner))) {
+		if p.matchesPath(inner) && ((isInside && isFile(arg)) || !p.matchesPath(above)) {
 			p.matched.Store(true)
 			isCovered = true
 		}

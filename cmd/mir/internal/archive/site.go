@@ -304,7 +304,7 @@ func (s *site) isHeld(address string, c candidate) bool {
 	rules := s.rules.heldBy(f, c)
 	isHeld := s.holds(f, rules)
 	if isHeld && s.isNew("held "+address) {
-		s.report.add(outcome{File: address, Outcome: leftOut, Reason: rules[0].reason})
+		s.report.add(outcome{File: address, Outcome: leftOut, Reason: reasonOf(rules)})
 	}
 	return isHeld
 }

@@ -98,6 +98,14 @@ type savedSource struct {
 // name returns a folder's path, or a website's host.
 func (s *savedSource) name() string { return cmp.Or(siteOf(s.Source), s.Source) }
 
+// beyond returns the saved rules that a filter does not repeat. The others cannot hold anything in its run.
+func (s *savedSource) beyond(given filter) []*rule {
+	repeated := rulesOf(s, given)
+	return slices.DeleteFunc(rulesOf(s, s.Usual), func(saved *rule) bool {
+		return slices.ContainsFunc(repeated, func(one *rule) bool { return one.option == saved.option })
+	})
+}
+
 // options returns a source's rules as they are typed.
 func (s *savedSource) options() (options []string) {
 	for _, r := range s.rules {

@@ -57,11 +57,8 @@ func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryR
 		u.successors = nil
 		err = node.send(next, nil)
 	}
-	if err == nil && !dryRun && run.first != nil {
+	if err == nil && !dryRun && run.first != nil && report.count(failed) == 0 {
 		_, _, err = cli.Send[client.UndoneRun](account.Home, http.MethodPost, finder.home.Path(run.ID, "undo"), nil)
-		if err != nil && cli.FaultOf(err).Refusal != nil && report.count(failed) > 0 {
-			err = nil // the lines above say what is left
-		}
 	}
 	return report.finish(&journal{}, err)
 }
@@ -101,13 +98,14 @@ func (u *undoing) send(listed []outcome) error {
 	return u.home.send(writes, nil)
 }
 
-// datedSuccessor returns the ID of the assertion with which a run has replaced this one, or "".
-func (u *undoing) datedSuccessor(id string) string {
+// successor returns the ID of the assertion that has replaced this one, or "". isDated means that a run has
+// made it, only to add a date.
+func (u *undoing) successor(id string) (next string, isDated bool) {
 	old, _, err := cli.Get[client.ProvenAssertion](u.home.node, "/assertions/"+id)
-	if err != nil || old.Assertion.RevocationReason != dateline.Reason {
-		return ""
+	if err != nil {
+		return "", false
 	}
-	return old.Assertion.SupersededBy
+	return old.Assertion.SupersededBy, old.Assertion.RevocationReason == dateline.Reason
 }
 
 func (u *undoing) revocationWrite(o outcome) *write {
@@ -118,10 +116,14 @@ func (u *undoing) revocationWrite(o outcome) *write {
 		},
 		done: func(result *client.WriteResult, err error) {
 			if result != nil && result.Status == http.StatusBadRequest {
-				if next := u.datedSuccessor(o.Assertion); next != "" {
+				switch next, isDated := u.successor(o.Assertion); {
+				case next != "" && isDated:
 					o.Assertion = next
 					u.successors = append(u.successors, u.revocationWrite(o))
 					return
+				case next != "":
+					err = errors.New("its assertion was replaced by one that is not part of this run; to revoke that too, " +
+						"run: " + cli.Suggested(u.home.cmd, "mir assertion revoke "+next))
 				}
 			}
 			var after client.ProvenAssertion

@@ -122,7 +122,7 @@ func (l *layout) doubts(before *layout, root string) map[string]excludedFolder {
 			doubtful[name] = folder
 		}
 		// In a new copy of the whole source, such as a fresh checkout, every inode has changed.
-		isCopy := before.Top != 0 && before.Top != l.Top
+		isCopy := before.Top != l.Top
 		_, err := os.Stat(filepath.Join(root, name))
 		if err == nil && (isCopy || inodeOf(filepath.Join(root, name)) == folder.Inode) {
 			continue
@@ -155,8 +155,8 @@ func doubtsOf(source *savedSource) (rules []*rule) {
 		// A question mark stands for each character that a pattern would not take literally.
 		text := "/" + special.ReplaceAllString(name, "?")
 		one := rulesOf(source, filter{Exclude: []string{text}})[0]
-		one.reason = fmt.Sprintf("is in a new folder that may be the excluded folder %s, which is gone",
-			path.Join(source.name(), source.Layout.Doubtful[name].Was))
+		one.reason = fmt.Sprintf("is in a new folder that may be the excluded folder %s, which is gone (to leave it out, "+
+			"add %s)", path.Join(source.name(), source.Layout.Doubtful[name].Was), one.option)
 		rules = append(rules, one)
 	}
 	return rules

@@ -259,6 +259,9 @@ func runAssert(cmd *cobra.Command, a *assertFlags, yes bool, files []string) err
 	if err != nil {
 		return err
 	}
+	if kind != protocol.NotIssuedBy && !cli.WantsJSON(cmd) {
+		defer cli.Note(cmd, "This dry run has asked no node. Add --skip-signed to see which files would be held back.")
+	}
 	if len(artifacts) == 1 {
 		return signer.preview(kind, artifacts[0])
 	}
@@ -272,9 +275,6 @@ func (signer *assertionSigner) previewSeveral(kind protocol.AssertionType, artif
 			printFileError(signer.cmd, a.path, err)
 			worst = &cli.Exit{Code: exitOf(err).Code}
 		}
-	}
-	if kind == protocol.IssuedBy && !cli.WantsJSON(signer.cmd) {
-		cli.Note(signer.cmd, "This dry run has asked no node. Add --skip-signed to see which files would be held back.")
 	}
 	return worst
 }

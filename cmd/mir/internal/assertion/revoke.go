@@ -8,6 +8,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/cmd/mir/internal/runs"
 	"mirnode/internal/base/strictjson"
 	"mirnode/protocol"
 )
@@ -26,7 +27,7 @@ func newRevokeCommand() *cobra.Command {
 			"your home node.",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if r.run == "" {
-				return cobra.ExactArgs(1)(cmd, args)
+				return cobra.MatchAll(runs.RefuseID, cobra.ExactArgs(1))(cmd, args)
 			}
 			if len(args) > 0 {
 				return errors.New("give either ASSERTION-ID or --run, not both")

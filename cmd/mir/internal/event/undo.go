@@ -25,7 +25,7 @@ func newUndoCommand() *cobra.Command {
 			"was sent, and `mir issuer runs` lists them. The API key needs the scope manage.\n\n" +
 			"Public events cannot be undone. docs/guides/something-went-wrong.md says how to erase them.",
 		Example: "  mir events undo --run last",
-		Args:    cobra.NoArgs,
+		Args:    cobra.MatchAll(runs.RefuseID, cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			identity, node, err := issuer.Home(cmd, true)
 			if err != nil {
@@ -77,6 +77,12 @@ func sendsPublic(home runs.Home) bool {
 	return err == nil && keys.Visibility == client.EventsPublic
 }
 
+// keepsRuns reports false if the home says that it lacks the routes for runs.
+func keepsRuns(home runs.Home) bool {
+	about, _, err := cli.Get[client.Node](home.Node, "/node")
+	return err != nil || about.Policy.Runs
+}
+
 // chooseRun returns the run that the user has named. Otherwise it lists the latest runs.
 func chooseRun(home runs.Home, latest []client.Run, name string) (*client.Run, error) {
 	const others = "Public events, and events that a program has sent outside a run, can only be erased: " +
@@ -87,6 +93,9 @@ func chooseRun(home runs.Home, latest []client.Run, name string) (*client.Run, e
 		return nil, err
 	case found != nil:
 		return &found.Run, nil
+	case len(latest) == 0 && !keepsRuns(home):
+		return nil, cli.Rejected(cli.WithHint("your home runs an earlier release, whose lists this command cannot undo",
+			"Ask its operator to upgrade it, or use the portal."))
 	case len(latest) == 0:
 		return nil, cli.Rejected(cli.WithHint("the node has no run of private events to undo", others))
 	case name == runs.Last && !sendsPublic(home):
@@ -120,11 +129,11 @@ func confirmUndo(cmd *cobra.Command, run *client.Run) error {
 	return err
 }
 
-// noteEarlierAttempt names the run before an undone one, if it is from the same file. A list that was sent
+// noteEarlierAttempt names the run before an undone one, if its file has the same name. A list that was sent
 // in two attempts is two runs.
 func noteEarlierAttempt(cmd *cobra.Command, undone *client.Run, latest []client.Run) {
 	i := slices.IndexFunc(latest, func(run client.Run) bool {
-		return run.StartedAt.Before(undone.StartedAt) && run.Source == undone.Source
+		return run.StartedAt.Before(undone.StartedAt) && run.Source == undone.Source && run.Source != ""
 	})
 	if i >= 0 && latest[i].UndoneAt.IsZero() {
 		cli.Note(cmd, "An earlier run stays, with %s. If that was wrong too, run: %s",

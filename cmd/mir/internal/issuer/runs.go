@@ -25,6 +25,9 @@ func newRunsCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if manages, known := home.HasScope("manage"); known && !manages && !cli.WantsJSON(cmd) {
+				cli.Note(cmd, "Lists of events are not shown, because this API key lacks the scope manage.")
+			}
 			path := runs.Home{Issuer: id.IssuerID}.Path()
 			return cli.PrintList(&list, home, path, url.Values{}, func(page *client.RunPage) ([][]string, string, error) {
 				rows := make([][]string, len(page.Runs))

@@ -3,6 +3,7 @@
 package runs
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -29,6 +30,14 @@ var idPattern = lazyregexp.New(`^run_[0-9a-f]{32}$`)
 
 // IsID reports whether a text is the ID of a run.
 func IsID(text string) bool { return idPattern.MatchString(text) }
+
+// RefuseID returns the error for a command that has a run's ID as its argument, or nil.
+func RefuseID(cmd *cobra.Command, args []string) error {
+	if len(args) == 1 && (IsID(args[0]) || args[0] == Last) {
+		return cli.WithHint("a run needs the flag --run", "Did you mean: "+cmd.CommandPath()+" --run "+args[0])
+	}
+	return nil
+}
 
 // Home asks about the runs of one issuer.
 type Home struct {
@@ -87,14 +96,14 @@ func unlessUnknown(err error) error {
 }
 
 // CheckLast returns an error if [Last] must not stand for the first of the latest runs, because somebody
-// else has made it. It then lists them.
+// else may have made it. It then lists them.
 func (h Home) CheckLast(latest []client.Run) error {
 	run := &latest[0]
-	if run.Maker == nil || run.Maker.Own {
+	if run.Maker != nil && run.Maker.Own {
 		return nil
 	}
 	h.Note(latest)
-	return cli.WithHint("nothing was undone, because the latest run is by "+maker(run),
+	return cli.WithHint("nothing was undone, because the latest run is by "+cmp.Or(maker(run), "an unknown sender"),
 		"Give --run the ID of the run that you mean.")
 }
 
