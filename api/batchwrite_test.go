@@ -107,6 +107,26 @@ func TestAVerifiedDomainImportsAThousandTimesAsFast(t *testing.T) {
 	}
 }
 
+func TestASingleWriteDoesNotWaitForAnImport(t *testing.T) {
+	f := newFixture(t, with(func(o *api.Options) { o.Limits.AssertionWrite = api.Rate{PerSecond: 0.000001, Burst: 8} }))
+	news := f.publisher(t, "News")
+	(&seller{news, "news.example"}).verifies(t, "news.example")
+	var edits []object // of unknown assertions, which cost little time
+	for i := range 100 {
+		edits = append(edits, object{"assertionId": fmt.Sprintf("assertion_%064d", i), "edit": object{"note": "a"}})
+	}
+	for range 80 {
+		news.writes(t, edits...)
+	}
+	writes := news.newAssertions(2)
+	if _, statuses := news.writes(t, writes...); statuses[1] != 429 {
+		t.Errorf("two writes after 8,000 get the statuses %v, want 429", statuses)
+	}
+	if _, statuses := news.writes(t, writes[0]); statuses[0] != 201 {
+		t.Errorf("a single write after 8,000 gets the status %d, want 201", statuses[0])
+	}
+}
+
 func TestABatchCountsAgainstTheStorageBudget(t *testing.T) {
 	f := newFixture(t, with(func(o *api.Options) {
 		state, err := store.Open(t.TempDir(), store.Options{})
@@ -126,6 +146,9 @@ func TestABatchCountsAgainstTheStorageBudget(t *testing.T) {
 		t.Fatalf("100 assertions get the statuses %v, want 429 for those beyond 80,000 bytes", statuses)
 	}
 	id := news.asserts(t, "NOT_ISSUED_BY", file("an urgent denial"))
+	if _, statuses := news.writes(t, news.newAssertions(101)[100]); statuses[0] != 201 {
+		t.Errorf("a batch of one assertion beyond the budget gets the status %d, want 201", statuses[0])
+	}
 	if _, statuses := news.writes(t, object{"assertionId": id, "revocation": news.revocation(id, "REVOKE")}); statuses[0] != 201 {
 		t.Errorf("a revocation beyond the budget gets the status %d, want 201", statuses[0])
 	}

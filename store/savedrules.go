@@ -20,9 +20,9 @@ import (
 // The number says in which order the issuer's rows were saved.
 
 const (
-	// MaxMakerRulesBytes bounds the rules of one maker, and MaxIssuerRulesBytes those of all makers of an
-	// issuer. The rules that were saved longest ago make room.
-	MaxMakerRulesBytes  = 1 << 20
+	// MaxMakerRulesBytes bounds the rules of one maker. The rules that were saved longest ago make room.
+	MaxMakerRulesBytes = 1 << 20
+	// MaxIssuerRulesBytes bounds those of all makers of an issuer in the same way.
 	MaxIssuerRulesBytes = 4 << 20
 
 	savedRowCost     = 128 // counts towards those bounds for each row, besides its value

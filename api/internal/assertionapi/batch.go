@@ -38,6 +38,10 @@ var batchLimits = strictjson.Limits{Depth: 7, Values: MaxHashes * AssertionLimit
 // batchItem is one write of a batch.
 type batchItem struct {
 	assertionWrite
+	named string // the ID of the assertion that it is about; "" for a new one
+	// isSingle means that the whole batch is about one assertion. It then has the room of a request to the
+	// write's own route too, so that an import never delays a denial.
+	isSingle bool
 	document []byte // the body that its own route would get
 	err      error  // why it is refused
 	isNew    bool   // it has been carried out, and is no duplicate
@@ -77,7 +81,7 @@ func (a *API) writeBatch(c *gin.Context) error {
 	for _, item := range items {
 		item.run = run
 		if item.err == nil {
-			item.err = a.chargeItem(c, &caller, item, len(items) == 1)
+			item.err = a.chargeItem(c, &caller, item)
 		}
 		if item.err == nil {
 			writers.Go(func() error {
@@ -123,13 +127,20 @@ func (a *API) decodeBatch(document []byte) (items []*batchItem, err error) {
 	}
 	err = wire.ReadShape(document, batchLimits, batchHint,
 		wire.Shape{{Name: "writes", Required: true, Take: wire.TakeEach(MaxHashes, batchHint, takeItem)}})
-	return items, err
+	if err != nil {
+		return nil, err
+	}
+	isOther := func(item *batchItem) bool { return item.named == "" || item.named != items[0].named }
+	isSingle := !slices.ContainsFunc(items[1:], isOther)
+	for _, item := range items {
+		item.isSingle = isSingle
+	}
+	return items, nil
 }
 
 func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
 	var (
 		item     batchItem
-		named    string
 		decoders []decodeWrite
 	)
 	body := func(name string, decode decodeWrite) wire.Slot {
@@ -139,7 +150,7 @@ func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
 		}}
 	}
 	err := wire.Shape{
-		{Name: "assertionId", Take: wire.TakeText(&named)}, body("assertion", a.createAssertion),
+		{Name: "assertionId", Take: wire.TakeText(&item.named)}, body("assertion", a.createAssertion),
 		body("contentCode", a.addContentCode), body("revocation", a.revokeAssertion),
 		body("supersession", a.supersedeAssertion), body("edit", a.editAssertion),
 	}.Read(v, where, batchHint)
@@ -150,7 +161,7 @@ func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
 		return nil, wire.BadRequest(batchHint,
 			"%s must have exactly one of assertion, contentCode, revocation, supersession and edit", where)
 	}
-	id, invalid := protocol.ParseAssertionID(named)
+	id, invalid := protocol.ParseAssertionID(item.named)
 	item.assertionWrite, item.err = decoders[0](id, item.document)
 	if invalid != nil && item.outcome != writeCreated {
 		return nil, wire.BadRequest(batchHint, "%s needs the ID of an assertion in assertionId", where)
@@ -160,16 +171,19 @@ func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
 
 // chargeItem counts a write against a verified domain's budget for imports, and otherwise against the
 // budget of its own route. Revocations count for the API key, so that no other key can prevent them.
-// A write that comes alone is no import, so an urgent denial does not wait for a whole archive.
-func (a *API) chargeItem(c *gin.Context, caller *hosted.Caller, item *batchItem, isAlone bool) error {
+func (a *API) chargeItem(c *gin.Context, caller *hosted.Caller, item *batchItem) error {
 	imports, key := a.Limit.ImportOf(caller, hosted.UseWrites)
-	if imports == nil || isAlone {
+	if imports == nil {
 		return item.spend(c, caller)
 	}
 	if item.outcome == writeRevoked {
 		key = caller.KeyID
 	}
-	return imports.Charge(c.Writer.Header(), key, 1)
+	err := imports.Charge(c.Writer.Header(), key, 1)
+	if err != nil && item.isSingle {
+		return item.spend(c, caller)
+	}
+	return err
 }
 
 // writeItem carries out one write. Unless that is a revocation, it counts against the issuer's storage budget.
@@ -179,7 +193,8 @@ func (a *API) writeItem(ctx context.Context, caller hosted.Caller, item *batchIt
 	}
 	refund := func() {}
 	if item.outcome != writeRevoked {
-		if refund, err = a.Storage.Spend(budget.OfImported(item.document, auth.SenderOf(&caller))); err != nil {
+		charge := budget.OfImported(item.document, auth.SenderOf(&caller), item.isSingle)
+		if refund, err = a.Storage.Spend(charge); err != nil {
 			return err
 		}
 	}

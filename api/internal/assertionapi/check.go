@@ -57,11 +57,14 @@ func (a *API) checkFiles(c *gin.Context) error {
 	return wire.WriteValue(c, http.StatusOK, map[string]any{"files": statuses})
 }
 
-// chargeCheck counts against a verified domain's budget for imports. Any other issuer, and any request
-// about a single file, pays what the same look-ups cost anybody.
+// chargeCheck counts against a verified domain's budget for imports. Any other issuer pays what the
+// same look-ups cost anybody, and so does a request about a single file once that budget is used up.
 func (a *API) chargeCheck(c *gin.Context, caller *hosted.Caller, r *checkRequest) error {
-	if budget, domain := a.Limit.ImportOf(caller, hosted.UseLookups); budget != nil && len(r.files) > 1 {
-		return budget.Charge(c.Writer.Header(), domain+" checks", len(r.files)+r.codes/codesPerCheck)
+	if budget, domain := a.Limit.ImportOf(caller, hosted.UseLookups); budget != nil {
+		err := budget.Charge(c.Writer.Header(), domain+" checks", len(r.files)+r.codes/codesPerCheck)
+		if err == nil || len(r.files) > 1 {
+			return err
+		}
 	}
 	return a.Wire.Charge(c, a.Limit.Read, len(r.files)+readsOfViews(r.codes, a.Lookups.IndexedCodes()))
 }

@@ -208,7 +208,7 @@ func (f *runFinder) each(run *foundRun, visit func(outcome) error) error {
 		cursor = page.NextCursor
 		var err error
 		if page, err = f.home.Find(client.AssertionsRun, run.ID, cursor); page == nil {
-			return cmp.Or(err, error(cli.WrongAnswer("it no longer has the run")))
+			return cmp.Or(err, cli.WrongAnswer("it no longer has the run"))
 		}
 	}
 	return nil

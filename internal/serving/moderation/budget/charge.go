@@ -123,9 +123,11 @@ func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, 
 	return c, true
 }
 
-// OfImported returns the charge for a signed write that an issuer sends to its home in a batch.
-func OfImported(document []byte, from Sender) Charge {
+// OfImported returns the charge for a signed write that an issuer sends to its home in a batch. isSingle
+// makes it a single change, which may exceed the budget a little.
+func OfImported(document []byte, from Sender, isSingle bool) Charge {
 	c := from.charge(costOf(len(document)))
+	c.isChange = isSingle
 	c.record = sha256.Sum256(document)
 	return c
 }

@@ -113,7 +113,7 @@ func TestAnInvitedSenderUsesLittleOfTheReserve(t *testing.T) {
 	w.open()
 	imported := 0
 	for ; imported < 10_000; imported++ {
-		if _, err := w.Spend(budget.OfImported(fmt.Append(nil, imported), shop)); err != nil {
+		if _, err := w.Spend(budget.OfImported(fmt.Append(nil, imported), shop, false)); err != nil {
 			break
 		}
 	}
