@@ -44,7 +44,7 @@ test("people leave a newsroom", async (t) => {
     await steps.type(page, /^Context/, "The signature is forged.");
     await push(page, "Sign and replace: “This is not from us”");
     await loading(page, () => steps.unlock(page));
-    await wantMails(founder, `The key of ${email} replaced your denial of the file `);
+    await wantMails(founder, `The key of ${email} replaced your denial of a file, which was signed on `);
     await follow(page, "Overview");
     await see(page, "Nothing needs your attention");
   });

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -44,19 +45,36 @@ func wordWithdrawal(r *protocol.Revocation, a *store.AssertionState) (subject, t
 	if r.Action == protocol.ActionSupersede {
 		subject, verb = "One of your statements was replaced", "replaced"
 	}
-	statement := "one of your statements"
-	switch {
-	case a == nil:
-	case protocol.AssertionType(a.Type) == protocol.NotIssuedBy:
-		statement = "your denial of " + cmp.Or(nameOfFile(a), fmt.Sprintf("the file %x", a.Artifact))
-	default:
-		statement = "your statement about " + cmp.Or(nameOfFile(a), fmt.Sprintf("the file %x", a.Artifact))
-	}
-	text = fmt.Sprintf("The %s %s %s.\n", keyOf(r.KeyFingerprint), verb, statement)
+	text = fmt.Sprintf("The %s %s %s.\n", keyOf(r.KeyFingerprint), verb, describeStatement(a))
 	if a != nil && a.Revocation == nil {
 		text += "Readers still see the statement, because that key does not count as yours.\n"
 	}
 	return subject, text
+}
+
+// describeStatement says what an assertion has stated, and when. It uses only what is public, so
+// the team's name for the file stays out of emails. The assertion is nil if it is gone.
+func describeStatement(a *store.AssertionState) string {
+	if a == nil {
+		return "one of your statements"
+	}
+	file := cmp.Or(nameOfFile(a), "a file")
+	statement := "your statement about " + file
+	switch protocol.AssertionType(a.Type) {
+	case protocol.IssuedBy:
+		statement = "your statement that you created or published " + file
+	case protocol.NotIssuedBy:
+		statement = "your denial of " + file
+	case protocol.Dispute:
+		statement = "your dispute of a statement about " + file
+	default:
+	}
+	if signed, err := protocol.ParseAssertion(a.Raw); err == nil {
+		if said := cmp.Or(signed.Payload.Scope, signed.Payload.Context); said != "" {
+			statement += ` ("` + untrusted.Printable(said, maxMailedName) + `")`
+		}
+	}
+	return statement + ", which was signed on " + a.HomeIngestedAt.Format(mailTime)
 }
 
 func (f *Feed) whereStatementIs(issuer, id string) string {
