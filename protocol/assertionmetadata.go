@@ -74,11 +74,11 @@ func (m *AssertionMetadata) fault() *Error {
 		return refuse(InvalidSchema, unsigned("send the number of bytes, or leave it out"),
 			"artifactByteSize is not an integer from 0 to %d", MaxArtifactBytes)
 	case len(m.Tags) > MaxTags:
-		return refuse(InvalidSchema, unsigned("send fewer tags"), "there are %d tags; at most %d are allowed",
+		return refuse(InvalidSchema, unsigned("send fewer tags"), "tags has %d items, but at most %d are allowed",
 			len(m.Tags), MaxTags)
 	case slices.ContainsFunc(m.Tags, func(tag string) bool { return !validLine(tag, MaxTag) }):
-		return refuse(InvalidSchema, unsigned("shorten it, or leave it out"), "a tag must be 1 to %d characters "+
-			"long, without control characters or characters that change the direction of text", MaxTag)
+		return refuse(InvalidSchema, unsigned("shorten it, or leave it out"), "tags must each be 1 to %d "+
+			"characters long, without control characters or characters that change the direction of text", MaxTag)
 	}
 	return nil
 }
