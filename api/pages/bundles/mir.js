@@ -2894,184 +2894,47 @@ async function verifySavedClaim({ record, receipt, key, loggedAt: loggedAt2 }, t
   return { ...claim, logged, ...keyEnded && { keyEnded } };
 }
 
+// js/runs.js
+var BATCH = 100;
+function newRunId() {
+  const random = crypto.getRandomValues(new Uint8Array(16));
+  return `run_${Array.from(random, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+}
+function runHeaders(id, source) {
+  return { "Mir-Run": id, ...source && { "Mir-Run-Source": encodeURIComponent(source.toWellFormed()) } };
+}
+async function revokeRun({ read, sign, send, errorOf: errorOf2, retry = (attempt) => attempt(), onProgress }) {
+  const counts = { revoked: 0, replaced: 0 };
+  async function revoke(waiting) {
+    const writes = [];
+    for (const assertionId of waiting) writes.push({ assertionId, revocation: await sign(assertionId) });
+    const { results } = await send({ writes });
+    let failure;
+    for (const [index, { assertionId }] of writes.entries()) {
+      if (results[index].proven?.assertion.revoked) {
+        waiting.delete(assertionId);
+        counts.revoked++;
+      } else {
+        failure ??= errorOf2(results[index]);
+      }
+    }
+    onProgress?.(counts.revoked);
+    if (failure) throw Object.assign(failure, { progress: waiting.size < writes.length });
+  }
+  let cursor;
+  do {
+    const { assertions = [], nextCursor } = await read(cursor ? { limit: BATCH, cursor } : { limit: BATCH });
+    if (cursor && nextCursor === cursor) throw new Error("the node has sent the same page of the run again");
+    const waiting = new Set(assertions.flatMap(({ active }) => active ?? []));
+    if (waiting.size > 0) await retry(() => revoke(waiting));
+    counts.replaced += assertions.filter(({ supersededBy }) => supersededBy).length;
+    cursor = nextCursor;
+  } while (cursor);
+  return counts;
+}
+
 // js/mir/loopback.js
 var isLoopback = (url) => /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);
-
-// js/mir/client.js
-var NodeError = class extends Error {
-  /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
-  constructor(response, answer) {
-    super(answer.error ?? `the node answered with status ${response.status}`);
-    this.name = "NodeError";
-    this.status = response.status;
-    this.code = answer.code;
-    this.hint = answer.hint;
-    this.withheld = answer.withheld;
-    this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
-  }
-};
-async function errorOf(response) {
-  const answer = await response.json().catch(() => null);
-  const isRefusal = typeof answer?.error === "string" && typeof answer.hint === "string";
-  if (isRefusal) return new NodeError(response, answer);
-  if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
-  return new Error(`something other than a node answered with status ${response.status}`);
-}
-function idOfClaim(claim) {
-  try {
-    const { sig } = typeof claim === "string" ? JSON.parse(claim) : claim;
-    return `claim_${hex(sha256(sig))}`;
-  } catch {
-    return void 0;
-  }
-}
-function idOfAssertion(payload) {
-  try {
-    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
-    return `assertion_${hex(sha256(canonical(parse(bytesOf(text), 8), false).text))}`;
-  } catch {
-    return void 0;
-  }
-}
-async function confirmed(request, member, wanted) {
-  const answer = await request.catch((error) => {
-    if (error?.name !== "SyntaxError") throw error;
-  });
-  const value = member.split(".").reduce((object, name) => object?.[name], answer);
-  if (typeof value !== "string" && !Array.isArray(value)) {
-    throw new Error(`something other than a node answered: the answer has no ${member}`);
-  }
-  if (wanted && String(value).toLowerCase() !== String(wanted).toLowerCase()) {
-    throw new Error(`something other than a node answered: the answer is not about ${wanted}`);
-  }
-  return answer;
-}
-var Client = class {
-  #url;
-  #apiKey;
-  #timeout;
-  /**
-   * @param {string | URL} url such as https://node.example
-   * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
-   */
-  constructor(url, { apiKey, timeout = 3e4 } = {}) {
-    const { protocol, origin } = new URL(url);
-    if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
-    const local = isLoopback(origin);
-    if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
-    if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
-    this.#url = baseOf(url);
-    this.#apiKey = apiKey?.trim();
-    this.#timeout = timeout;
-  }
-  /**
-   * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
-   * each domain, so call this again for each piece of work.
-   */
-  keys() {
-    return keysAt(this.#url);
-  }
-  /**
-   * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
-   * it does not check that a node has answered.
-   * @param {string} method
-   * @param {string} path begins with a slash
-   * @param {object | string} [body] a string is sent unchanged
-   * @returns {Promise<any>}
-   */
-  async request(method, path, body) {
-    if (!path.startsWith("/")) throw new TypeError("the path must begin with a slash");
-    const headers = new Headers({ Accept: "application/json" });
-    if (this.#apiKey) headers.set("X-Api-Key", this.#apiKey);
-    if (body !== void 0) headers.set("Content-Type", "application/json");
-    const response = await fetch(this.#url + path, {
-      method,
-      headers,
-      body: typeof body === "object" ? JSON.stringify(body) : body,
-      redirect: "error",
-      // a redirect would take the API key along
-      signal: AbortSignal.timeout(this.#timeout)
-    });
-    if (!response.ok) throw await errorOf(response);
-    const text = await response.text();
-    return text ? JSON.parse(text) : void 0;
-  }
-  /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
-  submitClaim(claim) {
-    return confirmed(this.request("POST", "/claims", claim), "claimId", idOfClaim(claim));
-  }
-  /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
-  sendEvent(event) {
-    return confirmed(this.request("POST", "/events", event), "claimId");
-  }
-  /**
-   * Returns how many events a user has. The user can see that you asked.
-   * @param {{userExternalId: string} | {subject: string}} person
-   * @returns {Promise<History>}
-   */
-  async history(person) {
-    const { subject } = (
-      /** @type {{subject?: string}} */
-      person ?? {}
-    );
-    const request = this.request("POST", "/resolve", person);
-    await confirmed(request, "counts");
-    return confirmed(request, "subject", subject);
-  }
-  /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
-  async lookUp(hash) {
-    const request = this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
-    await confirmed(request, "assertions");
-    return confirmed(request, "artifactHash", hash);
-  }
-  /**
-   * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
-   * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
-   * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
-   */
-  changes(cursor = "") {
-    const query = cursor && `?cursor=${encodeURIComponent(cursor)}`;
-    return confirmed(this.request("GET", `/assertions/changes${query}`), "changes");
-  }
-  /**
-   * Returns an assertion with its proof, for `verifyAssertion`.
-   * @param {string} id
-   * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
-   */
-  assertion(id) {
-    return confirmed(this.request("GET", `/assertions/${encodeURIComponent(id)}`), "assertion.id", id);
-  }
-  /**
-   * Publishes an assertion at the issuer's home.
-   * @param {Signed} signed from `signAssertion`
-   * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string}} [metadata] not signed
-   * @returns {Promise<{assertion: Assertion}>}
-   */
-  createAssertion(signed, metadata) {
-    const request = this.request("POST", "/assertions", { ...metadata, ...signed });
-    return confirmed(request, "assertion.id", idOfAssertion(signed?.payload));
-  }
-  /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
-  revokeAssertion(signed) {
-    const { assertionId } = JSON.parse(signed.payload);
-    const request = this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
-    return confirmed(request, "assertion.id", assertionId);
-  }
-  /**
-   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
-   * @param {string} issuerId
-   * @param {import("./signingkey.js").SigningKey} key
-   * @returns {Promise<{key: {fingerprint: string}}>}
-   */
-  async registerKey(issuerId, key) {
-    const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
-    const { challenge } = await confirmed(this.request("POST", `${path}/challenge`), "challenge");
-    if (!/^[\w-]{16,128}$/.test(challenge)) throw new Error("the node's challenge is malformed");
-    const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
-    const body = { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature };
-    return confirmed(this.request("POST", path, body), "key.fingerprint", key.fingerprint);
-  }
-};
 
 // js/mir/screen.js
 var EMAIL = /[\p{L}\p{N}._%+'-](?:@|%40)(?:[\p{L}\p{N}](?:[\p{L}\p{N}-]*[\p{L}\p{N}])?\.)+(?:xn--[a-z0-9-]+|\p{L}{2,})(?![\p{L}\p{N}])/iu;
@@ -3259,6 +3122,250 @@ function withText(object, name, text) {
   return { kind: "object", members: [...object.members, { name, literal: JSON.stringify(name), bad: false, value }] };
 }
 
+// js/mir/client.js
+var NodeError = class extends Error {
+  /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
+  constructor(response, answer) {
+    super(answer.error ?? `the node answered with status ${response.status}`);
+    this.name = "NodeError";
+    this.status = response.status;
+    this.code = answer.code;
+    this.hint = answer.hint;
+    this.withheld = answer.withheld;
+    this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
+  }
+};
+async function errorOf(response) {
+  const answer = await response.json().catch(() => null);
+  const isRefusal = typeof answer?.error === "string" && typeof answer.hint === "string";
+  if (isRefusal) return new NodeError(response, answer);
+  if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
+  return new Error(`something other than a node answered with status ${response.status}`);
+}
+function idOfClaim(claim) {
+  try {
+    const { sig } = typeof claim === "string" ? JSON.parse(claim) : claim;
+    return `claim_${hex(sha256(sig))}`;
+  } catch {
+    return void 0;
+  }
+}
+function idOfAssertion(payload) {
+  try {
+    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
+    return `assertion_${hex(sha256(canonical(parse(bytesOf(text), 8), false).text))}`;
+  } catch {
+    return void 0;
+  }
+}
+async function confirmed(request, member, wanted) {
+  const answer = await request.catch((error) => {
+    if (error?.name !== "SyntaxError") throw error;
+  });
+  const value = member.split(".").reduce((object, name) => object?.[name], answer);
+  if (typeof value !== "string" && !Array.isArray(value)) {
+    throw new Error(`something other than a node answered: the answer has no ${member}`);
+  }
+  if (wanted && String(value).toLowerCase() !== String(wanted).toLowerCase()) {
+    throw new Error(`something other than a node answered: the answer is not about ${wanted}`);
+  }
+  return answer;
+}
+function errorOfRevocation(result) {
+  if (result.status < 300) return new Error("the assertion is still active, because the key is not anchored");
+  const headers = { "Retry-After": String(result.retryAfter ?? 0) };
+  return new NodeError(new Response(null, { status: result.status, headers }), result);
+}
+var runsPath = (issuerId, ...more) => `/issuers/${[issuerId, "runs", ...more].map(encodeURIComponent).join("/")}`;
+function queryOf(values) {
+  const query = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
+  return query && `?${query}`;
+}
+var Client = class _Client {
+  #url;
+  #apiKey;
+  #timeout;
+  /** @type {Record<string, string>} */
+  #runHeaders = {};
+  /**
+   * @param {string | URL} url such as https://node.example
+   * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
+   */
+  constructor(url, { apiKey, timeout = 3e4 } = {}) {
+    const { protocol, origin } = new URL(url);
+    if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
+    const local = isLoopback(origin);
+    if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
+    if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
+    this.#url = baseOf(url);
+    this.#apiKey = apiKey?.trim();
+    this.#timeout = timeout;
+  }
+  /**
+   * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
+   * each domain, so call this again for each piece of work.
+   */
+  keys() {
+    return keysAt(this.#url);
+  }
+  /**
+   * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
+   * it does not check that a node has answered.
+   * @param {string} method
+   * @param {string} path begins with a slash
+   * @param {object | string} [body] a string is sent unchanged
+   * @returns {Promise<any>}
+   */
+  async request(method, path, body) {
+    if (!path.startsWith("/")) throw new TypeError("the path must begin with a slash");
+    const headers = new Headers({ Accept: "application/json", ...method === "POST" && this.#runHeaders });
+    if (this.#apiKey) headers.set("X-Api-Key", this.#apiKey);
+    if (body !== void 0) headers.set("Content-Type", "application/json");
+    const response = await fetch(this.#url + path, {
+      method,
+      headers,
+      body: typeof body === "object" ? JSON.stringify(body) : body,
+      redirect: "error",
+      // a redirect would take the API key along
+      signal: AbortSignal.timeout(this.#timeout)
+    });
+    if (!response.ok) throw await errorOf(response);
+    const text = await response.text();
+    return text ? JSON.parse(text) : void 0;
+  }
+  /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
+  submitClaim(claim) {
+    return confirmed(this.request("POST", "/claims", claim), "claimId", idOfClaim(claim));
+  }
+  /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
+  sendEvent(event) {
+    return confirmed(this.request("POST", "/events", event), "claimId");
+  }
+  /**
+   * Returns how many events a user has. The user can see that you asked.
+   * @param {{userExternalId: string} | {subject: string}} person
+   * @returns {Promise<History>}
+   */
+  async history(person) {
+    const { subject } = (
+      /** @type {{subject?: string}} */
+      person ?? {}
+    );
+    const request = this.request("POST", "/resolve", person);
+    await confirmed(request, "counts");
+    return confirmed(request, "subject", subject);
+  }
+  /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
+  async lookUp(hash) {
+    const request = this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+    await confirmed(request, "assertions");
+    return confirmed(request, "artifactHash", hash);
+  }
+  /**
+   * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
+   * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
+   * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
+   */
+  changes(cursor = "") {
+    const query = cursor && `?cursor=${encodeURIComponent(cursor)}`;
+    return confirmed(this.request("GET", `/assertions/changes${query}`), "changes");
+  }
+  /**
+   * Returns an assertion with its proof, for `verifyAssertion`.
+   * @param {string} id
+   * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
+   */
+  assertion(id) {
+    return confirmed(this.request("GET", `/assertions/${encodeURIComponent(id)}`), "assertion.id", id);
+  }
+  /**
+   * Publishes an assertion at the issuer's home.
+   * @param {Signed} signed from `signAssertion`
+   * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string, noContentCode?: boolean}}
+   *   [metadata] not signed
+   * @returns {Promise<{assertion: Assertion}>}
+   */
+  createAssertion(signed, metadata) {
+    const request = this.request("POST", "/assertions", { ...metadata, ...signed });
+    return confirmed(request, "assertion.id", idOfAssertion(signed?.payload));
+  }
+  /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
+  revokeAssertion(signed) {
+    const { assertionId } = JSON.parse(signed.payload);
+    const request = this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
+    return confirmed(request, "assertion.id", assertionId);
+  }
+  /**
+   * Returns a client whose new assertions and private events belong to a run, so that they can be listed and undone
+   * together. A run has one kind, and accepts requests only from its maker.
+   * @param {string} id from `newRunId`
+   * @param {string} [source] names the run for the issuer's team, such as the file that it was read from
+   */
+  inRun(id, source = "") {
+    if (!/^run_[0-9a-f]{32}$/.test(id)) throw new TypeError("the ID of a run must come from newRunId");
+    const client = new _Client(this.#url, { apiKey: this.#apiKey, timeout: this.#timeout });
+    client.#runHeaders = runHeaders(id, source);
+    return client;
+  }
+  /**
+   * Lists an issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
+   * @param {string} issuerId
+   * @param {{kind?: Run["kind"], limit?: number, cursor?: string}} [options]
+   * @returns {Promise<{issuerId: string, runs: Run[], nextCursor?: string}>}
+   */
+  async runs(issuerId, options = {}) {
+    const request = this.request("GET", runsPath(issuerId) + queryOf(options));
+    await confirmed(request, "runs");
+    return confirmed(request, "issuerId", issuerId);
+  }
+  /**
+   * Returns a run, with a page of its assertions.
+   * @param {string} issuerId
+   * @param {string} runId
+   * @param {{limit?: number, cursor?: string}} [options]
+   * @returns {Promise<import("../runs.js").RunDetails>}
+   */
+  run(issuerId, runId, options = {}) {
+    return confirmed(this.request("GET", runsPath(issuerId, runId) + queryOf(options)), "runId", runId);
+  }
+  /**
+   * Undoes a run: it removes its private events, or revokes its assertions permanently. After a failure, another call
+   * continues the work. The result counts what this call has removed and revoked, and the assertions that had been
+   * replaced, whose successors stay.
+   * @param {string} issuerId
+   * @param {string} runId
+   * @param {{key?: import("./signingkey.js").SigningKey, reason?: string}} [options] for the revocations
+   * @returns {Promise<Run & {removed: number, revoked: number, replaced: number}>}
+   */
+  async undoRun(issuerId, runId, { key, reason } = {}) {
+    const counts = await revokeRun({
+      read: (page) => this.run(issuerId, runId, page),
+      sign(assertionId) {
+        if (!key) throw new TypeError("undoing a run of assertions needs a signing key");
+        return signRevocation({ issuerId, assertionId, reason }, key);
+      },
+      send: (batch) => confirmed(this.request("POST", "/assertions/batch", batch), "results"),
+      errorOf: errorOfRevocation
+    });
+    const undone = await confirmed(this.request("POST", runsPath(issuerId, runId, "undo")), "runId", runId);
+    return { ...undone, ...counts };
+  }
+  /**
+   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
+   * @param {string} issuerId
+   * @param {import("./signingkey.js").SigningKey} key
+   * @returns {Promise<{key: {fingerprint: string}}>}
+   */
+  async registerKey(issuerId, key) {
+    const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
+    const { challenge } = await confirmed(this.request("POST", `${path}/challenge`), "challenge");
+    if (!/^[\w-]{16,128}$/.test(challenge)) throw new Error("the node's challenge is malformed");
+    const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
+    const body = { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature };
+    return confirmed(this.request("POST", path, body), "key.fingerprint", key.fingerprint);
+  }
+};
+
 // js/newkey.js
 var ATTEMPTS = 5;
 async function newPrivateKey(algorithm) {
@@ -3401,6 +3508,7 @@ export {
   hashFile,
   importKey,
   keysAt,
+  newRunId,
   plainSubject,
   savedKeys,
   signAssertion,

@@ -1,7 +1,15 @@
 // Calls every method of the class Client, first at the node and then behind each fault of a proxy. It reads its
 // settings from standard input, and prints a line for each failure.
 import { readFileSync } from "node:fs";
-import { Client, generateKey, importKey, signAssertion, signClaim, signRevocation } from "../../../api/pages/js/mir.js";
+import {
+  Client,
+  generateKey,
+  importKey,
+  newRunId,
+  signAssertion,
+  signClaim,
+  signRevocation,
+} from "../../../api/pages/js/mir.js";
 
 const { url, apiKey, issuerId, domain, pem, faults, otherID } = JSON.parse(readFileSync(0, "utf8"));
 const key = await importKey(pem);
@@ -14,6 +22,9 @@ const event = { userExternalId: "4711", eventType: "transaction.completed", occu
 const signed = await signAssertion({ type: "ISSUED_BY", artifactHash: hash, issuerId, context: "Grüße 🙂" }, key);
 const assertionId = (await new Client(`${url}/none`, { apiKey }).createAssertion(signed)).assertion.id;
 const revocation = await signRevocation({ assertionId, issuerId }, key);
+const runId = newRunId();
+const inRun = await signAssertion({ type: "ISSUED_BY", artifactHash: "ef".repeat(32), issuerId }, key);
+await new Client(`${url}/none`, { apiKey }).inRun(runId).createAssertion(inRun);
 
 /**
  * Each row has a method, its arguments, and the faults that it must notice besides the common ones.
@@ -30,6 +41,9 @@ const calls = [
   ["changes", []],
   ["keys", []],
   ["revokeAssertion", [revocation], otherID],
+  ["runs", [issuerId], otherID],
+  ["run", [issuerId, runId], otherID],
+  ["undoRun", [issuerId, runId, { key }], otherID],
   ["registerKey", [issuerId, spare], otherID],
 ];
 
@@ -66,7 +80,7 @@ for (const [method, args, ...more] of calls) {
   }
 }
 
-const tested = ["constructor", "request", ...calls.map(([method]) => method)];
+const tested = ["constructor", "request", "inRun", ...calls.map(([method]) => method)];
 for (const method of Object.getOwnPropertyNames(Client.prototype)) {
   if (!tested.includes(method)) console.log(`the method ${method} is not tested behind a proxy: add it to faults.mjs`);
 }

@@ -1,4 +1,5 @@
 // A client of a node's HTTP API. A node's /docs describes every member of the answers.
+import { revokeRun, runHeaders } from "../runs.js";
 import { baseOf } from "./address.js";
 import { bytesOf, hex } from "./bytes.js";
 import { canonical } from "./canonical.js";
@@ -6,8 +7,10 @@ import { parse } from "./json.js";
 import { isLoopback } from "./loopback.js";
 import { keysAt } from "./node.js";
 import { sha256 } from "./sha256.js";
+import { signRevocation } from "./sign.js";
 
 /** @typedef {import("./sign.js").Signed} Signed */
+/** @typedef {import("../runs.js").Run} Run */
 /** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
 /** @typedef {{userExternalId: string, eventType: string, occurredAt: string | Date}} UserEvent */
 /**
@@ -152,6 +155,22 @@ async function confirmed(request, member, wanted) {
   return answer;
 }
 
+/** Returns the error for a revocation that has not ended its assertion. @param {import("../runs.js").WriteResult} result */
+function errorOfRevocation(result) {
+  if (result.status < 300) return new Error("the assertion is still active, because the key is not anchored");
+  const headers = { "Retry-After": String(result.retryAfter ?? 0) };
+  return new NodeError(new Response(null, { status: result.status, headers }), result);
+}
+
+/** Returns the path of an issuer's runs, or of one of them. @param {string} issuerId @param {...string} more */
+const runsPath = (issuerId, ...more) => `/issuers/${[issuerId, "runs", ...more].map(encodeURIComponent).join("/")}`;
+
+/** Returns a query with its question mark, or "" if no value is set. @param {object} values */
+function queryOf(values) {
+  const query = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
+  return query && `?${query}`;
+}
+
 /**
  * Calls one node. Its methods throw a NodeError if the node refuses, and an Error if the answer is not the node's
  * answer to that request. They never repeat a request.
@@ -160,6 +179,8 @@ export class Client {
   #url;
   #apiKey;
   #timeout;
+  /** @type {Record<string, string>} */
+  #runHeaders = {};
 
   /**
    * @param {string | URL} url such as https://node.example
@@ -195,7 +216,7 @@ export class Client {
    */
   async request(method, path, body) {
     if (!path.startsWith("/")) throw new TypeError("the path must begin with a slash");
-    const headers = new Headers({ Accept: "application/json" });
+    const headers = new Headers({ Accept: "application/json", ...(method === "POST" && this.#runHeaders) });
     if (this.#apiKey) headers.set("X-Api-Key", this.#apiKey);
     if (body !== undefined) headers.set("Content-Type", "application/json");
     const response = await fetch(this.#url + path, {
@@ -261,7 +282,8 @@ export class Client {
   /**
    * Publishes an assertion at the issuer's home.
    * @param {Signed} signed from `signAssertion`
-   * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string}} [metadata] not signed
+   * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string, noContentCode?: boolean}}
+   *   [metadata] not signed
    * @returns {Promise<{assertion: Assertion}>}
    */
   createAssertion(signed, metadata) {
@@ -274,6 +296,65 @@ export class Client {
     const { assertionId } = JSON.parse(signed.payload);
     const request = this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
     return confirmed(request, "assertion.id", assertionId);
+  }
+
+  /**
+   * Returns a client whose new assertions and private events belong to a run, so that they can be listed and undone
+   * together. A run has one kind, and accepts requests only from its maker.
+   * @param {string} id from `newRunId`
+   * @param {string} [source] names the run for the issuer's team, such as the file that it was read from
+   */
+  inRun(id, source = "") {
+    if (!/^run_[0-9a-f]{32}$/.test(id)) throw new TypeError("the ID of a run must come from newRunId");
+    const client = new Client(this.#url, { apiKey: this.#apiKey, timeout: this.#timeout });
+    client.#runHeaders = runHeaders(id, source);
+    return client;
+  }
+
+  /**
+   * Lists an issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
+   * @param {string} issuerId
+   * @param {{kind?: Run["kind"], limit?: number, cursor?: string}} [options]
+   * @returns {Promise<{issuerId: string, runs: Run[], nextCursor?: string}>}
+   */
+  async runs(issuerId, options = {}) {
+    const request = this.request("GET", runsPath(issuerId) + queryOf(options));
+    await confirmed(request, "runs");
+    return confirmed(request, "issuerId", issuerId);
+  }
+
+  /**
+   * Returns a run, with a page of its assertions.
+   * @param {string} issuerId
+   * @param {string} runId
+   * @param {{limit?: number, cursor?: string}} [options]
+   * @returns {Promise<import("../runs.js").RunDetails>}
+   */
+  run(issuerId, runId, options = {}) {
+    return confirmed(this.request("GET", runsPath(issuerId, runId) + queryOf(options)), "runId", runId);
+  }
+
+  /**
+   * Undoes a run: it removes its private events, or revokes its assertions permanently. After a failure, another call
+   * continues the work. The result counts what this call has removed and revoked, and the assertions that had been
+   * replaced, whose successors stay.
+   * @param {string} issuerId
+   * @param {string} runId
+   * @param {{key?: import("./signingkey.js").SigningKey, reason?: string}} [options] for the revocations
+   * @returns {Promise<Run & {removed: number, revoked: number, replaced: number}>}
+   */
+  async undoRun(issuerId, runId, { key, reason } = {}) {
+    const counts = await revokeRun({
+      read: (page) => this.run(issuerId, runId, page),
+      sign(assertionId) {
+        if (!key) throw new TypeError("undoing a run of assertions needs a signing key");
+        return signRevocation({ issuerId, assertionId, reason }, key);
+      },
+      send: (batch) => confirmed(this.request("POST", "/assertions/batch", batch), "results"),
+      errorOf: errorOfRevocation,
+    });
+    const undone = await confirmed(this.request("POST", runsPath(issuerId, runId, "undo")), "runId", runId);
+    return { ...undone, ...counts };
   }
 
   /**

@@ -12,13 +12,16 @@ export { Client, NodeError } from "./mir/client.js";
 export { CORE_TYPES, signAssertion, signClaim, signRevocation } from "./mir/sign.js";
 export { externalKey, generateKey, importKey } from "./mir/signingkey.js";
 export { deriveSubject, plainSubject } from "./mir/subject.js";
+export { newRunId } from "./runs.js";
 export type AssertionDraft = import("./mir/sign.js").AssertionDraft;
 export type ClaimDraft = import("./mir/sign.js").ClaimDraft;
+export type Run = import("./runs.js").Run;
 export type Signed = import("./mir/sign.js").Signed;
 export type SigningKey = import("./mir/signingkey.js").SigningKey;
 export type Trust = import("./mir/receipt.js").Trust;
 /** @typedef {import("./mir/sign.js").AssertionDraft} AssertionDraft */
 /** @typedef {import("./mir/sign.js").ClaimDraft} ClaimDraft */
+/** @typedef {import("./runs.js").Run} Run */
 /** @typedef {import("./mir/sign.js").Signed} Signed */
 /** @typedef {import("./mir/signingkey.js").SigningKey} SigningKey */
 /** @typedef {import("./mir/receipt.js").Trust} Trust */

@@ -7,6 +7,7 @@ import {
   hashFile,
   importKey,
   NodeError,
+  newRunId,
   plainSubject,
   Rejection,
   type SigningKey,
@@ -93,8 +94,31 @@ for (const issuerKey of [await importKey(await generateKey()), await importKey(a
   check(!(await verifiesWith({ signed: { ...members, timestamp } })), "a signed time is text");
 }
 
+const runId = newRunId();
+const job = node.inRun(runId, "Fotos für März");
+const made: string[] = [];
+for (const content of ["first", "second"]) {
+  const artifactHash = await hashFile(new Blob([content]));
+  const signed = await signAssertion({ type: "ISSUED_BY", issuerId, artifactHash }, inVault);
+  made.push((await job.createAssertion(signed)).assertion.id);
+}
+const { runs } = await node.runs(issuerId, { kind: "assertions" });
+check(runs.length === 1 && runs[0].source === "Fotos für März" && runs[0].count === 2, "only the job is a run");
+const { assertions, nextCursor } = await node.run(issuerId, runId, { limit: 1 });
+check(assertions?.[0].active === made[0] && nextCursor, "a run's assertions come in pages");
+check((await failure(node.undoRun(issuerId, runId))) instanceof TypeError, "revocations need a key");
+check((await failure(node.undoRun(issuerId, runId, { key }))) instanceof NodeError, "the key must be registered");
+const undone = await node.undoRun(issuerId, runId, { key: inVault, reason: "a test" });
+check(undone.revoked === 2 && undone.undoneAt, "the run is undone");
+check((await node.assertion(made[1])).assertion.revoked, "its assertions are revoked");
+
 const { claimId } = await node.sendEvent({ userExternalId: "1", eventType: "account.created", occurredAt: new Date() });
 check(claimId && (await node.history({ userExternalId: "1" })).events === 1, "the event is counted");
+
+await node.request("POST", `/issuers/${issuerId}/events/key`, { visibility: "private" });
+const list = newRunId();
+await node.inRun(list).sendEvent({ userExternalId: "2", eventType: "account.created", occurredAt: new Date() });
+check((await node.undoRun(issuerId, list)).removed === 1, "a run of events is undone without a key");
 
 check(typeof verifyLookup === "function", "the verifier of look-ups is exported");
 

@@ -1,4 +1,5 @@
 export type Signed = import("./sign.js").Signed;
+export type Run = import("../runs.js").Run;
 export type Submitted = {
     claimId: string;
     sigHash: string;
@@ -108,6 +109,7 @@ export type Change = {
     inForce?: boolean;
 };
 /** @typedef {import("./sign.js").Signed} Signed */
+/** @typedef {import("../runs.js").Run} Run */
 /** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
 /** @typedef {{userExternalId: string, eventType: string, occurredAt: string | Date}} UserEvent */
 /**
@@ -261,7 +263,8 @@ export declare class Client {
     /**
      * Publishes an assertion at the issuer's home.
      * @param {Signed} signed from `signAssertion`
-     * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string}} [metadata] not signed
+     * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string, noContentCode?: boolean}}
+     *   [metadata] not signed
      * @returns {Promise<{assertion: Assertion}>}
      */
     createAssertion(signed: Signed, metadata?: {
@@ -269,12 +272,63 @@ export declare class Client {
         originalFilename?: string;
         tags?: string[];
         note?: string;
+        noContentCode?: boolean;
     }): Promise<{
         assertion: Assertion;
     }>;
     /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
     revokeAssertion(signed: Signed): Promise<{
         assertion: Assertion;
+    }>;
+    /**
+     * Returns a client whose new assertions and private events belong to a run, so that they can be listed and undone
+     * together. A run has one kind, and accepts requests only from its maker.
+     * @param {string} id from `newRunId`
+     * @param {string} [source] names the run for the issuer's team, such as the file that it was read from
+     */
+    inRun(id: string, source?: string): Client;
+    /**
+     * Lists an issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
+     * @param {string} issuerId
+     * @param {{kind?: Run["kind"], limit?: number, cursor?: string}} [options]
+     * @returns {Promise<{issuerId: string, runs: Run[], nextCursor?: string}>}
+     */
+    runs(issuerId: string, options?: {
+        kind?: Run["kind"];
+        limit?: number;
+        cursor?: string;
+    }): Promise<{
+        issuerId: string;
+        runs: Run[];
+        nextCursor?: string;
+    }>;
+    /**
+     * Returns a run, with a page of its assertions.
+     * @param {string} issuerId
+     * @param {string} runId
+     * @param {{limit?: number, cursor?: string}} [options]
+     * @returns {Promise<import("../runs.js").RunDetails>}
+     */
+    run(issuerId: string, runId: string, options?: {
+        limit?: number;
+        cursor?: string;
+    }): Promise<import("../runs.js").RunDetails>;
+    /**
+     * Undoes a run: it removes its private events, or revokes its assertions permanently. After a failure, another call
+     * continues the work. The result counts what this call has removed and revoked, and the assertions that had been
+     * replaced, whose successors stay.
+     * @param {string} issuerId
+     * @param {string} runId
+     * @param {{key?: import("./signingkey.js").SigningKey, reason?: string}} [options] for the revocations
+     * @returns {Promise<Run & {removed: number, revoked: number, replaced: number}>}
+     */
+    undoRun(issuerId: string, runId: string, { key, reason }?: {
+        key?: import("./signingkey.js").SigningKey;
+        reason?: string;
+    }): Promise<Run & {
+        removed: number;
+        revoked: number;
+        replaced: number;
     }>;
     /**
      * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
