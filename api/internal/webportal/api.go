@@ -18,6 +18,7 @@ import (
 	"mirnode/internal/serving/rules/metered"
 	"mirnode/internal/serving/rules/organisation"
 	"mirnode/internal/serving/rules/partner"
+	"mirnode/internal/serving/rules/runs"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/audit"
@@ -77,6 +78,7 @@ type API struct {
 	Directory  *directory.Directory
 
 	Organisations *organisation.Rules
+	Runs          *runs.Rules
 	Events        *partner.Events // nil for a node that signs no events
 
 	// Each of these is nil for a node that lacks it.

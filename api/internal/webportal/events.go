@@ -37,19 +37,6 @@ func portalEvents(limit int) portalPart {
 	}
 }
 
-// portalLastRun reads the latest run of private events, for those who may undo it. While events are
-// public, that run need not be the last list.
-func portalLastRun(a *API, c *gin.Context, v *portal.View) error {
-	if a.Events == nil || a.Events.Private == nil || !v.Manages() || v.Visibility != client.EventsPrivate {
-		return nil
-	}
-	list, err := a.Events.Private.Runs(c.Request.Context(), v.Issuer.ID, 1)
-	if err == nil && len(list.Runs) > 0 {
-		v.LastRun = &list.Runs[0]
-	}
-	return err
-}
-
 // portalTotals adds up the issuer's latest events by their type.
 func portalTotals(a *API, c *gin.Context, v *portal.View) (err error) {
 	if a.Events == nil || v.Caller.Domain == "" {

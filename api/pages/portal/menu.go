@@ -8,7 +8,7 @@ import (
 
 var (
 	allTabs = []string{
-		"overview", "sign", "assertions", "match", "events", "customers", "keys", "team",
+		"overview", "sign", "assertions", "match", "events", "customers", "runs", "keys", "team",
 		"domain", "api-keys", "webhooks", "usage", "audit", "lost",
 	}
 	adminsTabs = []string{"customers", "domain", "api-keys", "webhooks", "usage", "audit", "departure"}

@@ -61,7 +61,7 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"keysByPerson": keysByPerson, "showsRecord": showsRecord, "contains": slices.Contains[[]string],
 		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning,
 		"fileName": fileName, "signOf": signOf, "meaningOf": meaningOf, "haveSeveralKeys": haveSeveralKeys,
-		"day": l.Date, "device": func(stored string) string { return accounts.TranslateDevice(stored, l) },
+		"count": words.Count, "day": l.Date, "device": func(stored string) string { return accounts.TranslateDevice(stored, l) },
 		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))
 })

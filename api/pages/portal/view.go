@@ -83,8 +83,9 @@ type View struct {
 	Claims      []*protocol.Claim
 	Private     map[string]bool // the IDs of those Claims that are private events
 	EventKeys   []client.EventKey
-	LastRun     *client.EventRun // of private events; nil for none
-	Visibility  string           // of future events
+	Runs        []client.Run
+	OlderRuns   string // the address of the page with the next Runs; "" for none
+	Visibility  string // of future events
 	Watched     []client.WatchedKey
 	Reported    map[string]bool // the fingerprints of those Watched keys that a report names
 	Webhooks    []client.Webhook

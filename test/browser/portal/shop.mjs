@@ -43,16 +43,37 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
     await see(page, outcome);
   };
   await sendList("4700,transaction.completed,2026-02-15T23:30:00Z\n4701,transaction.completed,2026-02-16T00:30:00Z\n", "they would count twice");
-  const wrong = Array.from({ length: 250 }, (_, i) => `${5000 + i},transaction.refunded,2026-02-17T09:00:01Z\n`).join("");
-  await sendList(wrong, "250 new, 0 already recorded");
-  await see(page, "Private events that it stored: 250.");
-  await push(page, "Undo this list");
-  await page.getByRole("dialog").getByText("will be removed: 250.").waitFor();
+  const runNamed = (name) => page.locator("#runs li", { hasText: name });
+  const wrong = Array.from({ length: 450 }, (_, i) => `${5000 + i},transaction.refunded,2026-02-17T09:00:01Z\n`).join("");
+  const wrongName = "Rückerstattungen_export_2026-02-17T09-00-00_all_stores_and_channels_final.csv";
+  await choose(page, "Choose a CSV", file(wrongName, `userExternalId,eventType,occurredAt\n${wrong}`));
+  // The connection is cut at the second request, and then at the third request of the retry.
+  for (const [passing, stored] of [[1, 200], [2, 400]]) {
+    let requests = 0;
+    await page.route("**/events?receipts=false", (route) => requests++ < passing ? route.continue() : route.abort());
+    await push(page, "Send the list");
+    await see(runNamed(wrongName), `${stored} private events`);
+    await see(page, "Stopped:");
+    await page.unrouteAll();
+  }
+  assert.equal(await runNamed(wrongName).count(), 1, "the retry has not continued its run");
+  await push(page, `Undo “${wrongName}”`);
+  await see(page.getByRole("dialog"), /^400 private events · .* by you\. The events of this run will be removed/);
   await look(page, "portal-undo");
   await push(page, "Yes, continue");
-  await see(page, "Events removed: 250. Now send the right list.");
+  await see(page, "Events removed: 400.");
+  await see(runNamed(wrongName), "Undone");
   assert.equal(await page.locator("#claims li", { hasText: "transaction.refunded" }).count(), 0);
+  assert.equal(await page.locator("#claims li", { hasText: "transaction.completed" }).count(), 100, "the good list");
+  assert.equal(await page.getByLabel(/^Time zone/).inputValue(), "", "the zone of the list that was undone");
   await look(page, "portal-undone");
+  await choose(page, "Choose a CSV", list);
+  await see(page.locator("#preview"), "orders.csv");
+  assert.equal(await page.getByLabel(/^Time zone/).inputValue(), "", "the zone of the next list");
+  await pick(page, "Event type column", "All rows: transaction.co");
+  await pick(page, /^Time zone/, "Europe/Ber");
+  await push(page, "Send the list");
+  await see(page, "0 new, 100 already recorded");
 
   const head = "userExternalId,eventType,occurredAt\n", row = "4700,transaction.completed,2026-02-15T23:30:12Z\n";
   for (const [content, outcome] of [
@@ -121,11 +142,24 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await when.fill(now);
   await push(page, "Send the event");
   await page.locator("#claims li", { hasText: "account.verified" }).waitFor();
+  await see(runNamed("One event from the portal"), "1 private event ·");
   const saltOf = ({ path }) => JSON.parse(readFileSync(path, "utf8")).salt;
   const salt = saltOf(await save(page, "event.json", page.getByRole("button", { name: "Save with receipt" }).first()));
   assert.match(salt, /^[0-9a-f]{64}$/);
   const secret = await save(page, "secret.txt", page.getByRole("button", { name: "Save the secret" }));
   const subject = mir("subject", "--domain", "boots.test", "--user", "4711", "--secret-file", secret.path);
+
+  // Later runs push the first list off the page, and it can still be reached.
+  await page.evaluate(async () => {
+    for (let i = 0; i < 4; i++) {
+      const event = { userExternalId: `backend-${i}`, eventType: "account.created", occurredAt: new Date() };
+      const headers = { "Content-Type": "application/json", "X-Issuer": document.querySelector("main").dataset.issuer, "Mir-Run": `job ${i}` };
+      await fetch("/events", { method: "POST", headers, body: JSON.stringify(event) });
+    }
+  });
+  await page.reload();
+  await follow(page, "Show older entries");
+  await see(runNamed("orders.csv"), "100 private events");
 
   await follow(page, "API keys");
   await see(page, "There is nothing here yet");
@@ -143,7 +177,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await follow(page, "Customers");
   assert.equal(await page.getByRole("link", { name: "Sign files" }).count(), 0, "a shop is shown a newsroom's tabs");
   const cells = (table) => page.locator(`${table} td`).allInnerTexts();
-  assert.deepEqual(await cells("#totals"), ["transaction.completed", "100", "100", "account.verified", "1", "1"]);
+  assert.deepEqual(await cells("#totals"), ["transaction.completed", "100", "100", "account.created", "4", "4", "account.verified", "1", "1"]);
   const listed = mir("events", "list", "--all", "--type", "transaction.completed", "--api-key-file", "server.key");
   assert.equal(listed.match(/transaction\.completed/g).length, 100, "the command under partial totals counts wrongly");
   await type(page, "User ID in your system", "<b>nobody");
@@ -261,7 +295,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, `The test event arrived at ${process.env.RECEIVER}.`);
   await look(page, "portal-webhooks");
   await follow(page, "Usage and limits");
-  await page.locator("li", { hasText: /Events, this month\s*352/ }).waitFor();
+  await page.locator("li", { hasText: /Events, this month\s*506/ }).waitFor();
   await look(page, "portal-usage");
   await follow(page, "Audit log");
   await page.locator("li", { hasText: "owner@boots.example added the webhook https://boots.test" }).first().waitFor();

@@ -3,3 +3,4 @@ import "./markers.mjs";
 import "./slips.mjs";
 import "./stale.mjs";
 import "./again.mjs";
+import "./held.mjs";

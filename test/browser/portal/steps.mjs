@@ -133,6 +133,14 @@ export async function signAs(page, assertionType, details) {
   await push(page, /^Sign and publish: /);
 }
 
+/** Signs the one file that a press of the button has held back. */
+export async function signAnyway(page) {
+  await page.locator(".held :focus").waitFor();
+  await page.locator("[aria-busy=true]").waitFor({ state: "detached" });
+  await page.keyboard.press("Space");
+  await push(page, /^Sign and publish: /);
+}
+
 export async function copy(page, label) {
   await push(page, `Copy: ${label}`);
   await page.locator(".copy:focus-within", { hasText: "Copied" }).waitFor();

@@ -14,6 +14,7 @@ import {
   makeKey,
   push,
   say,
+  signAnyway,
   signAs,
   unfold,
   unlock,
@@ -140,6 +141,7 @@ test("the command compares copies with the recordings that a browser has signed"
   // Without a yes, the frames and the sound stay private, and can be added later.
   await choose(desk, "Choose files", { path: genuine });
   await signAs(desk, "ISSUED_BY");
+  await signAnyway(desk); // the fake was made from this video
   await desk.locator("#signed li", { hasText: /address\.webm.*The codes of \d+ frames/ }).waitFor();
   await follow(desk, "Match a file");
   await choose(desk, "Choose files", { path: forged }, { path: genuine });
@@ -162,6 +164,7 @@ test("the command compares copies with the recordings that a browser has signed"
   await see(desk, "The sound code of twin.webm");
   await push(desk, /^Sign and publish: /);
   await unlock(desk);
+  await signAnyway(desk);
   await see(desk, "The codes cannot tell this video from one that you have denied: address-fake");
   await look(desk, "portal-twin");
 });

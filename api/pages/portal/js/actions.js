@@ -143,25 +143,30 @@ function withValues(question, form) {
 function inWordsOf(error, form) {
   if (!(error instanceof Refusal)) return error;
   const [member, ...complaint] = (error.body.error ?? "").split(" ");
-  const field = [...form.querySelectorAll("input")].find((input) => input.dataset.member === member);
+  const fields = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll("[data-member]"));
+  const field = [...fields].find((input) => input.dataset.member === member);
   if (!field) return error;
-  const label = field.labels?.[0].textContent?.trim();
+  const label = field.labels?.[0].firstChild?.textContent?.trim(); // a hint may follow it
   const hint = field.dataset.hint ?? error.body.hint;
   return new Refusal(error.status, { error: text("do.field", label, complaint.join(" ")), hint });
 }
 
 /** @param {HTMLElement} asked @param {HTMLElement} button @param {HTMLFormElement} form */
 async function start(asked, button, form) {
-  const { do: name = "", id = "", dialog, ask: consequence } = asked.dataset;
+  const { do: name = "", id = "", dialog, ask: consequence, about } = asked.dataset;
   const section = button.closest("section"), focused = asked.contains(document.activeElement);
   await run(button, async () => {
-    if (consequence && !await sure(button, withValues(consequence, form))) return;
+    // The element that data-about selects tells the subject from others of the same name.
+    const subject = about ? `${element(about).innerText}. ` : "";
+    if (consequence && !await sure(button, subject + withValues(consequence, form))) return;
     if (dialog && await choice(dialog) !== "yes") return;
-    const message = await confirming(() => actions[name](id, new FormData(form), form)).catch((error) => {
+    try {
+      return await confirming(() => actions[name](id, new FormData(form), form));
+    } catch (error) {
       throw inWordsOf(error, form);
-    });
-    await refresh();
-    return message;
+    } finally {
+      await refresh(); // an action that has failed may have done part of its work
+    }
   });
   // The focus stays near a button that is gone.
   if (focused && document.activeElement === document.body) section?.querySelector("h2")?.focus();

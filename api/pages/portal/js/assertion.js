@@ -1,14 +1,16 @@
 // The page of one assertion: edit, supersede, revoke.
 import { element as make } from "../../js/dom.js";
 import { define, leave } from "./actions.js";
-import { ask, element, pageOf, text } from "./common.js";
+import { ask, element, linkTo, pageOf, text } from "./common.js";
+import { Hold } from "./held.js";
 import { signer } from "./keyring.js";
 import { membersOf } from "./portal.js";
 import { resumeWatching, watchOnNextPage } from "./publication.js";
+import { earlierStatement, isRepeat, presentStatement } from "./repeat.js";
 import { previewFor, sayingOf, tagsOf } from "./saying.js";
 import { neededBySuccessor, showNeeded, warnOnPageOf } from "./successor.js";
 import { latestOf, supersede } from "./supersede.js";
-import { showUnsigned } from "./unsigned.js";
+import { keptOf, repeatsName, showUnsigned } from "./unsigned.js";
 
 const assertionId = element("#record").dataset.id ?? "";
 const path = `/assertions/${assertionId}`;
@@ -16,6 +18,12 @@ const hash = element("#record").dataset.hash ?? "";
 previewFor({ hash, replaces: assertionId });
 resumeWatching(element("#record"));
 showNeeded(assertionId, element("#record"));
+
+const hold = new Hold();
+document.querySelector("[data-do=supersede] button.main")?.before(hold.place);
+document.querySelector("[data-do=supersede]")?.addEventListener("change", ({ target }) => {
+  if (target instanceof Element && target.matches("[name=choice], [name=kind]")) hold.release();
+});
 
 /** The title and the tags that the preview shows, as JSON. */
 let shown = "";
@@ -25,11 +33,11 @@ showPresent();
  * Shows the title and the tags that a replacement would keep, and reports whether they were shown already.
  * @param {import("./supersede.js").Metadata} metadata
  */
-function showKept({ displayName = "", originalFilename, tags = [] }) {
-  const titles = displayName === originalFilename ? [] : [displayName]; // the node drops a file's name
-  showUnsigned(titles, tags);
+function showKept(metadata) {
+  const { title, tags } = keptOf(metadata);
+  showUnsigned([title], tags);
   const before = shown;
-  shown = JSON.stringify([titles, tags]);
+  shown = JSON.stringify([title, tags]);
   return shown === before;
 }
 
@@ -48,6 +56,26 @@ async function endedMeanwhile() {
   return make("span", "bad", text("do.replaced"), " ", link);
 }
 
+/**
+ * Says what keeps the statement from getting a successor of another type, or returns undefined.
+ * @param {import("./supersede.js").Saying} saying
+ */
+async function obstacleTo(saying) {
+  const { assertion } = await ask("GET", path);
+  if (assertion.revoked) return endedMeanwhile();
+  if (assertion.type === saying.type) return undefined;
+  const earlier = await earlierStatement(hash, saying.type, assertionId);
+  if (earlier) {
+    const linked = (/** @type {string} */ key) => make("span", "bad", linkTo(pageOf(earlier.id), text(key)));
+    if (earlier.type !== saying.type) return linked("do.opposite");
+    if (isRepeat(earlier, saying)) return linked("do.twice");
+    return make("span", "bad", text("do.differs"), " ", ...presentStatement(earlier).childNodes);
+  }
+  // The page does not have the file, so it cannot ask about similar ones.
+  if (await hold.allows({ hash, type: saying.type, replaces: assertionId })) return undefined;
+  return make("span", "bad", text("do.held.nothing"));
+}
+
 define({
   // Only what was changed is sent: a colleague may have changed the rest.
   async edit(_, __, form) {
@@ -56,6 +84,9 @@ define({
     const changed = [...fields].filter((field) => field.value !== field.defaultValue);
     members.tags = tagsOf(members.tags);
     const changes = Object.fromEntries(changed.map(({ name }) => [name, members[name] ?? null]));
+    if (changes.displayName && repeatsName(String(changes.displayName), String(members.originalFilename ?? ""))) {
+      throw new Error(`${text("do.title.repeats")} ${text("do.title.other")}`);
+    }
     if (changed.length > 0) await ask("PATCH", path, changes);
     for (const field of changed) field.defaultValue = field.value;
     await showPresent();
@@ -63,6 +94,8 @@ define({
   },
   async supersede(_, __, form) {
     const saying = await sayingOf(form, hash);
+    const obstacle = await obstacleTo(saying);
+    if (obstacle) return obstacle;
     const sign = await signer();
     const needed = await neededBySuccessor(assertionId, saying.type);
     const successor = await supersede(sign, assertionId, saying, (kept) => {

@@ -1,20 +1,22 @@
 // A file on the signer's page, from its row in the list to its published statement and codes.
 import { element as make, reason } from "../../js/dom.js";
-import { nameOf, progressOf } from "../../js/files.js";
+import { codesOfPicture, nameOf, progressOf } from "../../js/files.js";
 import { thumbnail } from "../../js/thumbnail.js";
 import { capture, metadataOf } from "./artifact.js";
 import { publishCodes, recordsOf } from "./codes.js";
-import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
+import { ask, element, issuer, linkTo, pageOf, Refusal, text } from "./common.js";
 import { detailOf, publishDetail, reportTwins, viewOf } from "./detail.js";
+import { Hold } from "./held.js";
 import { patiently } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
 import { showOthers } from "./others.js";
 import { inBackground, remember, settle } from "./pending.js";
-import { COPIES, mediaTypeOf, PUBLIC } from "./records.js";
+import { COPIES, mediaTypeOf, PUBLIC, withholdsCodes } from "./records.js";
 import { earlierStatement, isRepeat, ReplacementOffer, warningOfMissingCodes } from "./repeat.js";
-import { meaningOf, tagsOf } from "./saying.js";
+import { meaningOf, tagsOf, typeOf } from "./saying.js";
 import { wanted } from "./signing.js";
 import { latestOf, sendSuccessor } from "./supersede.js";
+import { keptOf, repeatsName } from "./unsigned.js";
 
 /** @typedef {{id: string, type: string}} Assertion */
 /**
@@ -25,6 +27,7 @@ import { latestOf, sendSuccessor } from "./supersede.js";
  * @property {FormData} data
  * @property {Set<Chosen>} publicFiles those that the signer has said are public
  * @property {Set<Element>} warnings those about the issuer's own files that the signer has seen
+ * @property {Record<string, string>} run the headers that put a statement into the batch's run
  */
 /**
  * The list of chosen files, which a file tells what happens to it.
@@ -61,6 +64,10 @@ export class Chosen {
       dir: "auto",
       ariaLabel: `${text("do.title")}: ${this.name}`,
     });
+    const titleAdvice = Object.assign(make("small", "on-record"), { role: "status" });
+    this.title.addEventListener("input", () => {
+      titleAdvice.textContent = repeatsName(this.title.value.trim(), this.name) ? text("do.title.repeats") : "";
+    });
     this.fault = make("small", "bad");
     const size = file.size.toLocaleString(document.documentElement.lang);
     const facts = make("small", "", text("do.facts", this.metadata.artifactMimeType, size));
@@ -68,11 +75,14 @@ export class Chosen {
     this.progress = progressOf(file);
     this.others = make("div", "on-record");
     this.offer = new ReplacementOffer();
+    this.hold = new Hold(this.name);
     this.row = make(
       "li",
       "",
       make("div", "about-file", make("bdi", "file-name", this.name), facts, this.progress, this.fault),
       make("div", "file-title", make("label", "", text("do.title"), this.title), this.removeButton()),
+      titleAdvice,
+      this.hold.place,
       this.offer.place,
       this.missingCodes,
       this.others,
@@ -137,9 +147,15 @@ export class Chosen {
     return data.get("public") === "yes" && this.takesDetail(data);
   }
 
-  /** Returns how readers will find this file's copies, as the parameter `copies` of the preview. */
-  async copies(data = new FormData(this.list.form), isPublic = this.isPublic(data)) {
-    if (data.has("exact")) return "none";
+  /** Returns how readers would find this file's copies, as the parameter `copies` of the preview. */
+  async plannedCopies() {
+    const data = new FormData(this.list.form);
+    if (data.has("exact") || (await withholdsCodes({ hash: this.hash, type: typeOf(this.list.form) }))) return "none";
+    return this.copies(this.isPublic(data));
+  }
+
+  /** Returns how readers find this file's copies once its codes are published. @param {boolean} isPublic */
+  async copies(isPublic) {
     const { code, list, video, isDocument } = await (await this.captured).codes;
     const detail = isPublic ? await detailOf(this.file) : undefined;
     if (this.soundType) return detail?.tracks?.includes("sound") ? "sound" : "none";
@@ -165,8 +181,9 @@ export class Chosen {
     this.fault.replaceChildren(earlier ? linkTo(pageOf(String(earlier)), reason(error)) : reason(error));
   }
 
-  /** Takes back the offer to replace a statement, together with the refusal that has led to it. */
-  withdrawOffer() {
+  /** Takes back the questions about a type of statement, together with the refusal that has led to them. */
+  withdrawQuestions() {
+    this.hold.release();
     if (this.offer.place.hasChildNodes()) this.fault.replaceChildren();
     this.offer.withdraw();
   }
@@ -176,10 +193,39 @@ export class Chosen {
     this.list.onRemoved(this);
   }
 
-  /** Returns the members that are sent without being signed. @param {FormData} data */
+  /**
+   * Returns the members that are sent without being signed. A replacement keeps the title and the tags, unless the
+   * signer has entered new ones.
+   * @param {FormData} data
+   */
   unsigned(data) {
-    const note = String(data.get("note"));
-    return { ...this.metadata, displayName: this.title.value.trim(), tags: tagsOf(data.get("tags")), note };
+    const kept = keptOf(this.offer.accepted()?.metadata);
+    const titles = [this.title.value.trim(), kept.title];
+    const tags = tagsOf(data.get("tags"));
+    return {
+      ...this.metadata,
+      displayName: titles.find((title) => title && !repeatsName(title, this.name)) ?? "",
+      tags: tags.length > 0 ? tags : kept.tags,
+      note: String(data.get("note")),
+      noContentCode: data.has("exact") || undefined,
+    };
+  }
+
+  /** Returns the codes by which the node finds files like this one, if it has any. */
+  async searchCodes() {
+    const { code, list, video } = await (await this.captured).codes;
+    if (video) return list.length > 0 ? { frames: list } : undefined;
+    if (!code) return undefined;
+    // A reader's views also find the picture inside a frame, which the signer's crops do not.
+    const asked = await codesOfPicture(this.file, "ask");
+    return { code, views: asked ? asked.list : list };
+  }
+
+  /** Reports whether nothing holds this file back. Otherwise its row says why. @param {string} type */
+  async maySign(type) {
+    const { artifactHash } = await this.captured;
+    this.fault.replaceChildren();
+    return this.hold.allows({ hash: artifactHash, type, codes: () => this.searchCodes() });
   }
 
   /** Returns what else the signer should know after signing. @param {string} type @param {string} copies */
@@ -197,8 +243,7 @@ export class Chosen {
   async checkEarlier(batch, saying) {
     this.missingCodes.replaceChildren();
     const earlier = await earlierStatement(this.hash, saying.type);
-    const accepted = this.offer.accepted();
-    if (earlier?.type === saying.type && earlier.id === accepted && !isRepeat(earlier, saying)) return accepted;
+    if (earlier?.type === saying.type && this.offer.covers(earlier) && !isRepeat(earlier, saying)) return earlier.id;
     this.offer.withdraw();
     if (!earlier) return undefined;
     showOthers(this.others, this.hash, (await this.captured).code); // the row may still say that there is no statement
@@ -218,6 +263,7 @@ export class Chosen {
   async reportMissingCodes({ data, publicFiles }, earlier) {
     if (data.has("exact")) return;
     try {
+      if (await withholdsCodes(this.statementOf(earlier))) return;
       const records = recordsOf(await (await this.captured).codes);
       const isPublic = publicFiles.has(this);
       if (isPublic) records.push(...(await detailOf(this.file)).records);
@@ -235,13 +281,13 @@ export class Chosen {
    * @param {Batch} batch @param {object} members those that are signed
    * @param {string} [replaced] the ID of the statement that ends @returns {Promise<Assertion>}
    */
-  async send({ sign, data, publicFiles }, members, replaced) {
+  async send({ sign, data, publicFiles, run }, members, replaced) {
     const hasContentCodes = (this.isPicture || this.isVideo) && !data.has("exact");
     const forget = hasContentCodes || publicFiles.has(this) ? remember(this.hash, this.name) : undefined;
     try {
       const unsigned = this.unsigned(data);
       if (replaced) return await patiently(() => sendSuccessor(sign, replaced, members, unsigned));
-      const post = async () => ask("POST", "/assertions", { ...(await sign(members)), ...unsigned });
+      const post = async () => ask("POST", "/assertions", { ...(await sign(members)), ...unsigned }, { ...run });
       return (await patiently(post)).assertion;
     } catch (error) {
       const wasRefused = error instanceof Refusal && error.status >= 400 && error.status < 500;
@@ -262,11 +308,15 @@ export class Chosen {
     const members = { ...saying, artifactHash, artifactMimeType: this.soundType || undefined };
     const assertion = await this.send(batch, members, replaced);
 
-    const title = linkTo(pageOf(assertion.id), this.title.value.trim() || this.name);
+    const title = linkTo(pageOf(assertion.id), this.unsigned(data).displayName || this.name);
     const outcome = make("div", "outcome");
     const done = make("div", "", title, " ", make("b", "", meaningOf(saying)));
     const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
     const row = make("li", "", done, share, outcome);
+    if (saying.type === "ISSUED_BY") {
+      const { code, list, caution } = await (await this.captured).codes; // the check has waited for them
+      if (caution && !code && list.length === 0) row.append(make("small", "on-record", text("do.held.uncompared")));
+    }
     const hasSlowCodes = (this.isVideo && !data.has("exact")) || (this.soundType && batch.publicFiles.has(this));
     if (hasSlowCodes) {
       element("#signed").append(row);
@@ -279,6 +329,22 @@ export class Chosen {
   }
 
   /**
+   * Reports whether the team's earlier choice allows codes for this file. Otherwise it says why none are published.
+   * @param {Assertion} assertion @param {HTMLElement} outcome
+   */
+  async mayPublishCodes(assertion, outcome) {
+    try {
+      if (!(await withholdsCodes(this.statementOf(assertion)))) return true;
+      const link = linkTo(`/portal/match?issuer=${issuer}`, text("do.withheld.add"));
+      outcome.replaceChildren(make("p", "caution", text("do.withheld"), " ", link));
+      settle(this.hash);
+    } catch (error) {
+      outcome.replaceChildren(make("p", "caution", text("do.code.failed", reason(error))));
+    }
+    return false;
+  }
+
+  /**
    * Publishes the file's codes, and says what readers can find by them. The reminder ends if the node takes them all.
    * @param {Batch} batch @param {Assertion} assertion @param {HTMLElement} outcome
    * @param {() => Promise<Assertion>} [target] finds the statement that gets the codes
@@ -288,12 +354,14 @@ export class Chosen {
     const isPublic = publicFiles.has(this);
     /** @type {{message: string, failed: boolean, problems?: string}[]} */
     const results = [];
+    const hasAny = isPublic || recordsOf(codes).length > 0;
+    if (hasAny && !data.has("exact") && !(await this.mayPublishCodes(assertion, outcome))) return;
     if (!data.has("exact")) results.push(await publishCodes(sign, this.statementOf(await target()), codes));
     if (isPublic) {
       await detailOf(this.file).catch(() => {}); // publishDetail reports the error
       results.push(await publishDetail(sign, this.statementOf(await target()), this.file));
     }
-    const advice = this.advice(assertion.type, await this.copies(data, isPublic));
+    const advice = this.advice(assertion.type, data.has("exact") ? "none" : await this.copies(isPublic));
     const sentences = [...results.map(({ message }) => message), advice].filter(Boolean);
     const failed = results.some((result) => result.failed);
     const lacksCodes = failed || results.some((result) => result.problems) || (this.isVideo && Boolean(codes.caution));

@@ -34,7 +34,6 @@ define({
     }
     if (signed > 0) watchPublication(message);
     if (!failure) return summary();
-    await refresh();
     throw new Error(`${summary()} ${reason(failure)}`);
   },
 });

@@ -1,9 +1,10 @@
 // The form in which a shop says how its export becomes events, and sees what would be sent.
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf } from "../../js/files.js";
-import { element, issuer, nodeTime, text } from "./common.js";
+import { element, nodeTime, text } from "./common.js";
 import { clockColumn, proposeColumns } from "./listcolumns.js";
-import { groupFilter, groupsArea, showGroups } from "./listgroups.js";
+import { groupFilter, groupsArea, showGroups, unticked } from "./listgroups.js";
+import { recallChoices, rememberChoices, runOfUpload } from "./listmemory.js";
 import { cellAt, eventReader, rowChooser } from "./listrules.js";
 import { Fault, orderOf } from "./listtimes.js";
 import { readTable } from "./table.js";
@@ -36,12 +37,6 @@ const columnIn = (name) => Number(select(name).value || -1);
 
 /** @type {import("./table.js").Table & {name: string, product: string}} */
 let table;
-
-// The same export must become the same events next time.
-const choicesKey = () => `mir-columns:${issuer}:${table.names}`;
-export function remember() {
-  localStorage.setItem(choicesKey(), JSON.stringify(Object.fromEntries(new FormData(form))));
-}
 
 /** Returns the text of an error for people. @param {unknown} error */
 const explain = (error) =>
@@ -102,6 +97,13 @@ function choices() {
     dateOrder: select("order").disabled ? "" : select("order").value,
     whole: true, // the form cannot be sent until a doubtful last line is confirmed
   };
+}
+
+/** Remembers the choices, and returns the list's name and run. A retry of the same upload continues that run. */
+export async function beginUpload() {
+  const { name, names, rows } = table;
+  rememberChoices(names, new FormData(form));
+  return { name, ...(await runOfUpload([form.dataset.account, name, names, rows, choices(), unticked()])) };
 }
 
 /** Returns the table's rows, and a function that makes an event of a row or records why it is none. */
@@ -250,7 +252,7 @@ export async function open([file, ...more]) {
   const types = [...element("#types", HTMLDataListElement).options];
   select("type").append(...types.map(({ value }) => new Option(text("do.list.all", value), value)));
   element("#filters").replaceChildren(...deciding.slice(1).flatMap(furtherFilter));
-  const before = JSON.parse(localStorage.getItem(choicesKey()) ?? "{}");
+  const before = recallChoices(table.names);
   for (const name of ["user", "time", "zone"]) select(name).value = before[name] ?? select(name).value;
   proposeClock();
   select("clock").value = before.clock ?? select("clock").value;
@@ -267,6 +269,12 @@ export async function open([file, ...more]) {
 select("filter").addEventListener("change", listValues);
 select("time").addEventListener("change", proposeClock);
 form.addEventListener("change", preview);
+document.addEventListener("list-undone", () => {
+  select("zone").value = "";
+  select("order").value = "";
+  element("#progress + .message").textContent = ""; // it counts events that may be gone
+  if (!form.hidden) preview();
+});
 const zones = [Intl.DateTimeFormat().resolvedOptions().timeZone, "UTC", ...Intl.supportedValuesOf("timeZone")];
 const places = new Set(zones.filter((zone) => zone === "UTC" || zone.includes("/")));
 select("zone").append(none(), ...[...places].map((zone) => new Option(zone)));

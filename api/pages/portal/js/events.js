@@ -1,9 +1,10 @@
 // The page of events: one from a form, or a list from a file.
 import { element as make } from "../../js/dom.js";
 import { onFiles } from "../../js/files.js";
+import { newRunId, runHeaders } from "../../js/runs.js";
 import { define, refresh } from "./actions.js";
 import { ask, download, element, issuer, nodeTime, Refusal, request, run, text } from "./common.js";
-import { form, listReader, open, remember } from "./eventlist.js";
+import { beginUpload, form, listReader, open } from "./eventlist.js";
 import { patiently, withProgress } from "./many.js";
 import { allowChecks, deferChecks, membersOf } from "./portal.js";
 
@@ -11,11 +12,10 @@ const BATCH = 200;
 
 async function sendList() {
   const { rows, read, refusals } = listReader(), counts = { made: 0, known: 0 };
-  const name = crypto.randomUUID(); // of the run, by which the whole list can be undone
-  remember();
+  const upload = await beginUpload();
   /** Sends events, and leaves those in the list that the node cannot take yet. @param {ReturnType<typeof read>} waiting */
   async function send(waiting) {
-    const answer = await request("POST", "/events?receipts=false", waiting.map(({ event }) => event), { "Mir-Run": name });
+    const answer = await request("POST", "/events?receipts=false", waiting.map(({ event }) => event), runHeaders(upload.id, upload.name));
     const sent = waiting.splice(0);
     let busy;
     for (const result of (await answer.json()).results) {
@@ -32,6 +32,7 @@ async function sendList() {
     const waiting = batch.flatMap(read);
     if (waiting.length > 0) await patiently(() => send(waiting));
   }).finally(() => refusals.show());
+  upload.finish();
   form.hidden = refusals.count === 0;
   return summary();
 }
@@ -90,12 +91,9 @@ async function erase(asked) {
 define({
   "send-list": sendList,
   erase: (_, __, asked) => erase(asked),
-  async "undo-run"(id) {
-    const { removed } = await ask("POST", `/issuers/${issuer}/events/runs/${id}/undo`);
-    return text("do.undo.done", removed);
-  },
   async "send-event"(_, __, one) {
-    const { duplicate } = await ask("POST", "/events", membersOf(one));
+    // As a run, a mistyped event can be undone without erasing its user.
+    const { duplicate } = await ask("POST", "/events", membersOf(one), runHeaders(newRunId(), text("do.event.source")));
     return text(duplicate ? "do.event.known" : "do.event.made");
   },
   async "start-events"(_, __, choice) {

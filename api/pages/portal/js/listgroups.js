@@ -33,7 +33,7 @@ function countGroups(rows, column) {
 }
 
 /** Returns the groups whose boxes are not ticked. */
-const unticked = () =>
+export const unticked = () =>
   [...groupsArea.querySelectorAll("input")]
     .filter(({ checked }) => !checked)
     .map(({ dataset, value }) => ({ column: Number(dataset.column), group: value }));

@@ -1,5 +1,5 @@
 // The checklist: report a lost device, and withdraw what lost or misused keys have signed.
-import { define, refresh } from "./actions.js";
+import { define } from "./actions.js";
 import { ask, text } from "./common.js";
 import { held, signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
@@ -62,7 +62,7 @@ define({
       if (!assertion.revoked) throw new Error(text("do.unanchored"));
       revoked++;
     }
-    await withProgress(ids, summary, revoke).finally(refresh);
+    await withProgress(ids, summary, revoke);
     return summary();
   },
 });

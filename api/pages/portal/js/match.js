@@ -8,8 +8,9 @@ import { element, linkTo, pageOf, run, text } from "./common.js";
 import { detailOf, reportTwins, viewOf } from "./detail.js";
 import { signer } from "./keyring.js";
 import { settle } from "./pending.js";
-import { COPIES, complete, lackAny, mediaTypeOf, PUBLIC, publishedNames } from "./records.js";
+import { COPIES, complete, lackAny, mediaTypeOf, PUBLIC, publishedNames, withholdsCodes } from "./records.js";
 import { familyOf, isDetailed, open } from "./signing.js";
+import { teamDetailsOf } from "./teamdetails.js";
 import { wrongFamilies } from "./wrong.js";
 
 /** @typedef {import("./records.js").Statement} Statement */
@@ -21,6 +22,8 @@ class Matched {
   statements = [];
   /** The statements whose detail codes are wrong. @type {Statement[]} */
   #miscoded = [];
+  /** Whether the team has chosen to publish no codes for the file. They are then not among the missing details. */
+  isWithheld = false;
   /** Says whether readers can find copies. */
   note = make("small", "");
   /** Brings the list of what the file would add up to date. */
@@ -49,7 +52,10 @@ class Matched {
       const published = (await publishedNames({ id, type, hash })) ?? ["code", "further"];
       this.statements.push({ id, type, hash, mediaType, published });
     }
-    if (this.statements.every(({ published }) => published.length === 0)) return;
+    if (this.statements.every(({ published }) => published.length === 0)) {
+      this.isWithheld = this.lacksContentCodes() && (await withholdsCodes(this.statements[0]));
+      return;
+    }
     const wrong = await wrongFamilies(file, hash, codes);
     for (const statement of this.statements) {
       if (wrong.includes("detail") && statement.published.includes("detail")) this.#miscoded.push(statement);
@@ -63,7 +69,7 @@ class Matched {
 
   /** Describes what mend would publish. */
   missingCodes() {
-    const lines = this.lacksContentCodes() ? [text("do.match.codes")] : [];
+    const lines = this.lacksContentCodes() && !this.isWithheld ? [text("do.match.codes")] : [];
     if (lackAny(this.#miscoded, PUBLIC, [{ name: "detail", value: "" }])) lines.push(text("do.match.detail"));
     return lines;
   }
@@ -101,6 +107,21 @@ class Matched {
     }
   }
 
+  /** Appends the folded question whether to publish the content codes that the team has withheld. */
+  offerWithheld() {
+    const button = make("button", "", text("do.withheld.publish"));
+    const summary = make("summary", "", text("do.withheld.question"));
+    const offer = make("details", "", summary, make("p", "hint", text("do.withheld.effect")), button);
+    const publish = async () => {
+      await this.mend();
+      this.place.querySelector("a")?.focus();
+      offer.remove();
+      return text("do.withheld.done");
+    };
+    button.addEventListener("click", () => run(button, publish));
+    this.place.append(offer);
+  }
+
   /** Appends the folded question whether the file is public. @param {string} key of the question */
   #addOffer(key) {
     const { file, codes, place, statements } = this;
@@ -127,6 +148,12 @@ class Matched {
   }
 }
 
+/** Returns a statement's meaning, as "Statements" lists it. Only the node knows all labels. @param {Own} statement */
+async function meaningOf({ id, type, signed }) {
+  const details = signed.scope || signed.context ? await teamDetailsOf(id).catch(() => undefined) : undefined;
+  return details?.meaning || text(`portal.type.${type}`);
+}
+
 /** @param {File} file @param {HTMLElement} found @param {HTMLProgressElement} progress */
 async function match(file, found, progress) {
   const { artifactHash, codes, code, isVideo, soundType } = await capture(file, progress);
@@ -135,15 +162,18 @@ async function match(file, found, progress) {
   const active = own.filter(({ revoked }) => !revoked);
   if (active.length === 0) settle(artifactHash); // the statement of the reminder never arrived, or has ended
   if (own.length === 0) return found.append(make("small", "", text("do.match.none")));
-  for (const { id, type, revoked, revocation } of own) {
+  for (const statement of own) {
+    const { id, revoked, revocation } = statement;
     const state = revoked ? ` (${text(`portal.state.${revocation}`)})` : "";
-    found.append(make("div", "", linkTo(pageOf(id), text(`portal.type.${type}`)), state));
+    found.append(make("div", "", linkTo(pageOf(id), await meaningOf(statement)), state));
   }
   await matched.read(active, mediaTypeOf({ soundType, isVideo, isPicture: Boolean(code) }));
-  matched.note.textContent = matched.lacksContentCodes() ? text("do.code.missing") : lacking(matched.codes);
+  const absence = text(matched.isWithheld ? "do.withheld" : "do.code.missing");
+  matched.note.textContent = matched.lacksContentCodes() ? absence : lacking(matched.codes);
   found.append(matched.note);
   const missingCodes = { lines: () => matched.missingCodes(), publish: () => matched.mend() };
   matched.updateList = await offerAdditions(found, file, active, missingCodes);
+  if (matched.isWithheld) matched.offerWithheld();
   await matched.offerDetail();
 }
 

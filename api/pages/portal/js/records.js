@@ -30,14 +30,45 @@ export function mediaTypeOf({ soundType, isVideo, isPicture }) {
   return isPicture ? "image/*" : "application/octet-stream";
 }
 
+/** @typedef {{id: string, domain?: string, similar?: string, grade?: string, newcomer?: boolean}} Related */
+/**
+ * What stands between the issuer and a statement about a file, as client.FileStatus describes it in Go.
+ * @typedef {object} FileStatus
+ * @property {string} [assertion]
+ * @property {string[]} [published]
+ * @property {boolean} [noContentCode]
+ * @property {string} [revoked]
+ * @property {Related} [opposite]
+ * @property {Related[]} [denied]
+ * @property {Related[]} [claims]
+ */
+
+/**
+ * Asks the node about a file. With codes, it considers similar files too.
+ * @param {string} hash @param {string} type the statement's @param {object} [codes] @returns {Promise<FileStatus>}
+ */
+export async function statusOf(hash, type, codes) {
+  const { files } = await patiently(() => ask("POST", "/assertions/check", { type, files: [{ hash, codes }] }));
+  return files[0];
+}
+
+/**
+ * Reports whether the team has chosen to publish no codes for a file, and has not published any since.
+ * @param {{hash: string, type: string}} statement
+ */
+export async function withholdsCodes({ hash, type }) {
+  const { noContentCode = false, published = [] } = await statusOf(hash, type);
+  return noContentCode && published.length === 0;
+}
+
 /**
  * Returns the names of the records that readers get for a statement in force. The node does not list them for a
  * statement from before a move, or for the second of one type, and the result is then undefined.
  * @param {{id: string, type: string, hash: string}} statement @returns {Promise<string[] | undefined>}
  */
 export async function publishedNames({ id, type, hash }) {
-  const { files } = await patiently(() => ask("POST", "/assertions/check", { type, files: [{ hash }] }));
-  return files[0].assertion === id ? files[0].published : undefined;
+  const { assertion, published } = await statusOf(hash, type);
+  return assertion === id ? published : undefined;
 }
 
 /** Returns the members that are signed for a record. @param {Statement} statement @param {Unsigned} record */

@@ -7,16 +7,24 @@ import { issuer, linkTo, pageOf, text } from "./common.js";
 import { publishedNames } from "./records.js";
 import { meaningOf } from "./saying.js";
 import { familyOf, isDetailed, missing } from "./signing.js";
+import { keptOf } from "./unsigned.js";
 
-/** @typedef {{id: string, type: string, signed: {scope?: string, disputes?: string, context?: string}}} Earlier */
+/**
+ * @typedef {object} Earlier
+ * @property {string} id
+ * @property {string} type
+ * @property {{scope?: string, disputes?: string, context?: string}} signed
+ * @property {import("./supersede.js").Metadata} [metadata]
+ */
 
 /**
  * Returns the issuer's active statement about a file that has a type, or its opposite.
- * @param {string} hash @param {string} type @returns {Promise<Earlier | undefined>}
+ * @param {string} hash @param {string} type @param {string} [replaced] the ID of a statement that does not count
+ * @returns {Promise<Earlier | undefined>}
  */
-export async function earlierStatement(hash, type) {
+export async function earlierStatement(hash, type, replaced) {
   const excluded = type.endsWith("ISSUED_BY") ? ["ISSUED_BY", "NOT_ISSUED_BY"] : [type];
-  return (await ownAssertions(hash)).find((a) => !a.revoked && excluded.includes(a.type));
+  return (await ownAssertions(hash)).find((a) => !a.revoked && a.id !== replaced && excluded.includes(a.type));
 }
 
 /**
@@ -30,19 +38,25 @@ export function isRepeat({ signed }, { scope, disputes, context }) {
   );
 }
 
+/** Returns a paragraph that quotes a statement, and links to it. @param {Earlier} earlier */
+export function presentStatement({ id, type, signed: { scope, context } }) {
+  const present = make("p", "", text("do.differs.present"), " ", linkTo(pageOf(id), meaningOf({ type, scope })));
+  if (context) present.append(" ", make("q", "", make("bdi", "", context)));
+  return present;
+}
+
 /** The part of a file's row that shows the present statement, with a box for replacing it. */
 export class ReplacementOffer {
   place = make("div", "on-record");
   #box = Object.assign(make("input", ""), { type: "checkbox" });
-  #offered = "";
+  /** @type {Earlier | undefined} */
+  #offered;
 
   /** @param {Earlier} earlier */
-  show({ id, type, signed: { scope, context } }) {
-    this.#offered = id;
-    const present = make("p", "", text("do.differs.present"), " ", linkTo(pageOf(id), meaningOf({ type, scope })));
-    if (context) present.append(" ", make("q", "", make("bdi", "", context)));
+  show(earlier) {
+    this.#offered = earlier;
     const question = make("label", "tick", this.#box, text("do.differs.replace"));
-    this.place.replaceChildren(make("div", "caution replacement", present, question));
+    this.place.replaceChildren(make("div", "caution replacement", presentStatement(earlier), question));
   }
 
   withdraw() {
@@ -50,9 +64,18 @@ export class ReplacementOffer {
     this.place.replaceChildren();
   }
 
-  /** Returns the ID of the statement that the signer has chosen to replace, if any. */
+  /** Returns the statement that the signer has chosen to replace, if any. */
   accepted() {
     return this.#box.checked ? this.#offered : undefined;
+  }
+
+  /**
+   * Reports whether the signer has chosen to replace a statement, and has seen its present title and tags.
+   * @param {Earlier} earlier
+   */
+  covers({ id, metadata }) {
+    const seen = this.accepted();
+    return seen?.id === id && JSON.stringify(keptOf(seen.metadata)) === JSON.stringify(keptOf(metadata));
   }
 }
 

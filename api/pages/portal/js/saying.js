@@ -16,7 +16,7 @@ const PREVIEWED_FIELDS =
  * Returns the type that a form has chosen, or "".
  * @param {HTMLFormElement} form
  */
-function typeOf(form) {
+export function typeOf(form) {
   const { choice = "", kind = "" } = membersOf(form);
   return String(choice === "other" ? kind : choice);
 }

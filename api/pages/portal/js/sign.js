@@ -2,6 +2,7 @@
 import "./early.js";
 import "./keys.js";
 import { onFiles } from "../../js/files.js";
+import { newRunId, runHeaders } from "../../js/runs.js";
 import { define } from "./actions.js";
 import { Chosen } from "./chosen.js";
 import { element, Refusal, text } from "./common.js";
@@ -9,7 +10,7 @@ import { askWhetherPublic } from "./detail.js";
 import { signer } from "./keyring.js";
 import { withProgress } from "./many.js";
 import { watchPublication } from "./publication.js";
-import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
+import { clearSaying, previewFor, readSaying, typeOf } from "./saying.js";
 import { showUnsigned } from "./unsigned.js";
 
 const form = element("[data-do=sign]", HTMLFormElement);
@@ -31,8 +32,9 @@ function showDetails() {
 function showTitles() {
   if (publishing) return;
   const data = new FormData(form);
-  const titles = [...chosen].filter((one) => !one.isUnreadable).map((one) => one.unsigned(data).displayName);
-  showUnsigned(titles, tagsOf(data.get("tags")));
+  const details = [...chosen].filter((one) => !one.isUnreadable).map((one) => one.unsigned(data));
+  const titles = details.map(({ displayName }) => displayName);
+  showUnsigned(titles, [...new Set(details.flatMap(({ tags }) => tags))]);
 }
 
 /** Shows the preview for the first file that can be signed. */
@@ -40,7 +42,8 @@ function previewFirst() {
   const first = [...chosen].find((one) => one.hash);
   if (!first) return previewFor(undefined);
   const hasOthers = chosen.size > 1;
-  previewFor({ hash: first.hash, hasOthers, replaces: first.offer.accepted(), copies: () => first.copies() });
+  const replaces = first.offer.accepted()?.id;
+  previewFor({ hash: first.hash, hasOthers, replaces, copies: () => first.plannedCopies() });
 }
 
 /** Shows the form while there are files. */
@@ -115,41 +118,66 @@ form.addEventListener("change", ({ target }) => {
   if (target.matches("[name=choice], [name=exact]")) warnOfOriginals();
   if (publishing) return;
   if (target.matches("[name=choice], [name=kind]")) {
-    for (const one of chosen) one.withdrawOffer();
+    for (const one of chosen) one.withdrawQuestions();
+    showTitles();
   }
   previewFirst();
 });
 
+/**
+ * Does some work for each file that is still in the list. A failure that concerns only one file is shown in its row.
+ * @param {Chosen[]} files @param {() => string} summary @param {(one: Chosen) => Promise<void>} work
+ */
+function forEachFile(files, summary, work) {
+  return withProgress(files, summary, async (one) => {
+    if (!chosen.has(one)) return;
+    try {
+      await work(one);
+    } catch (error) {
+      if (error instanceof Refusal && error.status !== 400) throw error; // the next file would fail too
+      one.fail(error);
+    }
+  });
+}
+
+/** Returns the headers of a new run, which is named after its files. @param {Chosen[]} files */
+function runOf([first, ...more]) {
+  if (more.length === 0) return runHeaders(newRunId(), first?.name ?? "");
+  const key = more.length === 1 ? "do.runs.source.1" : "do.runs.source";
+  return runHeaders(newRunId(), text(key, first.name, more.length));
+}
+
 define({
   async sign(_, data) {
     const sayingAbout = readSaying(form);
+    const type = typeOf(form);
     const all = [...chosen];
     // The question did not cover a recording that is still being read.
     const publicFiles = new Set(all.filter((one) => one.isPublic(data)));
     const warnings = new Set(element("#originals").children);
     if (await warnOfOriginals()) throw new Error(text("do.original.read"));
-    const batch = { sign: await signer(), sayingAbout, data, publicFiles, warnings };
+    const sign = await signer();
     let published = 0;
     const summary = () => text("do.published", published, all.length);
     publishing = true;
     try {
-      await withProgress(all, summary, async (one) => {
-        if (!chosen.has(one)) return;
-        try {
-          await one.publish(batch);
-          published++;
-        } catch (error) {
-          if (error instanceof Refusal && error.status !== 400) throw error; // the next file would fail too
-          one.fail(error);
-        }
+      /** @type {Chosen[]} */
+      const allowed = [];
+      await forEachFile(all, summary, async (one) => {
+        if (await one.maySign(type)) allowed.push(one);
+      });
+      const batch = { sign, sayingAbout, data, publicFiles, warnings, run: runOf(allowed) };
+      await forEachFile(allowed, summary, async (one) => {
+        await one.publish(batch);
+        published++;
       });
     } finally {
       publishing = false;
       if (published > 0) watchPublication(element(".published"));
       listChanged();
     }
-    const offer = form.querySelector(".replacement input");
-    if (offer instanceof HTMLElement) offer.focus(); // it is far above the button
+    const question = form.querySelector(":is(.held, .replacement) input");
+    if (question instanceof HTMLElement) question.focus(); // it is far above the button
     if (all.some((one) => chosen.has(one))) throw new Error(`${summary()} ${text("do.rest")}`);
     return summary();
   },

@@ -3,12 +3,16 @@ import { parseHTML } from "../../js/dom.js";
 import { element, pageOf, request, text } from "./common.js";
 import { patiently } from "./many.js";
 
-/** Returns a statement's note and the name of its file, as they are now. An absent one is "". @param {string} id */
+/**
+ * Returns a statement's note, the name of its file, and its meaning as the portal's lists give it. An absent one is "".
+ * @param {string} id
+ */
 export async function teamDetailsOf(id) {
   const answer = await patiently(() => request("GET", pageOf(id)));
   if (answer.redirected) throw new Error(text("do.out"));
   const page = parseHTML(await answer.text());
   return {
+    meaning: element("#record", undefined, page).dataset.meaning ?? "",
     note: element("[name=note]", HTMLTextAreaElement, page).defaultValue,
     fileName: element("[name=originalFilename]", HTMLInputElement, page).defaultValue,
   };

@@ -1,0 +1,42 @@
+// What this browser remembers about a shop's lists: the choices for each kind of export, and the runs of uploads that
+// have not finished.
+import { newRunId } from "../../js/runs.js";
+import { issuer } from "./common.js";
+import { toHex } from "./keyfile.js";
+
+const CHOICES = `mir-columns:${issuer}:`;
+const UNFINISHED = `mir-unfinished-list:${issuer}:`;
+
+/** Returns the last choices for an export with these columns. @param {string[]} names */
+export const recallChoices = (names) => JSON.parse(localStorage.getItem(CHOICES + names) ?? "{}");
+
+/** The same export must become the same events next time. @param {string[]} names @param {FormData} choices */
+export function rememberChoices(names, choices) {
+  localStorage.setItem(CHOICES + names, JSON.stringify(Object.fromEntries(choices)));
+}
+
+/**
+ * Returns the run of an upload. The same upload gets the same run until `finish` is called.
+ * @param {unknown} upload everything that decides which events it sends, and who sends them
+ */
+export async function runOfUpload(upload) {
+  const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(JSON.stringify(upload)));
+  const item = UNFINISHED + toHex(digest);
+  const id = localStorage.getItem(item) ?? newRunId();
+  localStorage.setItem(item, id);
+  return { id, finish: () => localStorage.removeItem(item) };
+}
+
+/**
+ * Forgets a run that has been undone, and tells the page. The time zones and the orders of dates are forgotten too,
+ * because they are the usual reason, and a wrong one is hard to see.
+ * @param {string} id
+ */
+export function forgetUndone(id) {
+  for (const [item, value] of Object.entries(localStorage)) {
+    if (item.startsWith(UNFINISHED) && value === id) localStorage.removeItem(item);
+    if (!item.startsWith(CHOICES)) continue;
+    localStorage.setItem(item, JSON.stringify({ ...JSON.parse(value), zone: undefined, order: undefined }));
+  }
+  document.dispatchEvent(new Event("list-undone"));
+}
