@@ -59,9 +59,9 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"recoveryOf": recoveryOf, "addedDuringLoss": addedDuringLoss, "ownerOf": ownerOf,
 		"isWayOut": isWayOut, "formerKeys": formerKeys, "leftoversOf": leftoversOf,
 		"keysByPerson": keysByPerson, "showsRecord": showsRecord, "contains": slices.Contains[[]string],
-		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning,
+		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning, "count": words.Count,
 		"fileName": fileName, "signOf": signOf, "meaningOf": meaningOf, "haveSeveralKeys": haveSeveralKeys,
-		"count": words.Count, "day": l.Date, "device": func(stored string) string { return accounts.TranslateDevice(stored, l) },
+		"day": l.Date, "device": func(stored string) string { return accounts.TranslateDevice(stored, l) },
 		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))
 })

@@ -155,7 +155,10 @@ async function confirmed(request, member, wanted) {
   return answer;
 }
 
-/** Returns the error for a revocation that has not ended its assertion. @param {import("../runs.js").WriteResult} result */
+/**
+ * Returns the error for a revocation that has not ended its assertion.
+ * @param {import("../runs.js").WriteResult} result
+ */
 function errorOfRevocation(result) {
   if (result.status < 300) return new Error("the assertion is still active, because the key is not anchored");
   const headers = { "Retry-After": String(result.retryAfter ?? 0) };
