@@ -232,11 +232,14 @@ func checkLookups(q *question, answer object) error {
 // checkWrites checks that each proof in the answer to a batch is about the assertion that its write
 // has created or named.
 func checkWrites(q *question, answer object) error {
-	var writes, results []object
+	var writes []object
+	var results []struct { // one pass, because the proofs are most of an import's bytes
+		Proven struct{ Assertion struct{ ID string } }
+	}
 	_ = json.Unmarshal(objectOf(q.body)["writes"], &writes) // the caller compares their numbers
 	_ = json.Unmarshal(answer["results"], &results)
 	for i, write := range writes[:min(len(writes), len(results))] {
-		got := results[i].text("proven.assertion.id")
+		got := results[i].Proven.Assertion.ID
 		if got == "" { // a refusal, or a content code
 			continue
 		}

@@ -31,8 +31,10 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"sync"
@@ -163,6 +165,7 @@ type run struct {
 	cores   chan struct{} // has a value for each file that is being read or coded
 
 	rules    *rulebook
+	hasMarks bool // the issuer's folder may have marks for no codes
 	held     heldFiles
 	listed   approval // what a dry run would publish
 	isTrial  bool     // it is a dry run that decides what the real run may publish
@@ -181,10 +184,12 @@ func newRun(cmd *cobra.Command, o Options, c *cache, names []string) *run {
 	if !o.NoNames {
 		node.RunSource = j.source
 	}
+	_, err := os.Stat(filepath.Join(o.Folder, noCodesFolder))
 	return &run{
 		Options: o, cmd: cmd, cache: c, home: newHome(cmd, &node), journal: j, rules: new(rulebook),
-		held:   heldFiles{reasons: map[string][]string{}, by: map[*savedSource]map[string]bool{}},
-		listed: approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		hasMarks: !errors.Is(err, os.ErrNotExist),
+		held:     heldFiles{reasons: map[string][]string{}, by: map[*savedSource]map[string]bool{}},
+		listed:   approval{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
 	}
 }
 

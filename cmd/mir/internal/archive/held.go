@@ -79,7 +79,8 @@ func (r *run) holds(f *file, rules []*rule) bool {
 
 // findRules notes the saved rules that forbid what the run may publish about a file.
 func (r *run) findRules(f *file) {
-	if !f.isNamed() || r.Type != protocol.NotIssuedBy { // the fakes are often in an excluded folder
+	isDenial := f.isNamed() && r.Type == protocol.NotIssuedBy // the fakes are often in an excluded folder
+	if r.rules.hasRules && !isDenial {
 		f.heldBy = r.rules.heldBy(f, candidate{picture: f.picture, hasCodes: len(r.plan(f).Wanted()) > 0})
 	}
 }

@@ -34,6 +34,9 @@ func (r *run) findMark(f *file) error {
 		}
 		return nil
 	}
+	if !r.hasMarks {
+		return nil
+	}
 	_, err := os.Lstat(path)
 	f.isMarked = err == nil
 	if errors.Is(err, fs.ErrPermission) {

@@ -54,6 +54,7 @@ func (r *run) recall(args []string) (err error) {
 		source.rules = append(source.rules, doubtsOf(source)...)
 		for _, one := range source.rules {
 			err = cmp.Or(err, one.compile())
+			b.hasRules = true
 		}
 	}
 	return err
