@@ -80,7 +80,10 @@ func TestARunOfAssertionsIsFoundAndUndone(t *testing.T) {
 	answered(t, "another list's cursor", news.send(t, "GET", "/issuers/"+news.id+"/runs?cursor="+first.NextCursor, ""), 400)
 
 	dated := news.replaces(t, run, rows[0], dateline.Reason)
-	corrected := news.replaces(t, run, rows[1], "A better caption")
+	correction := client.NewRunID()
+	corrected := news.replaces(t, correction, rows[1], "A better caption")
+	answered(t, "the run of a correction", news.send(t, "GET", "/issuers/"+news.id+"/runs/"+correction, ""), 200,
+		`"active":"`+corrected, `"type":"ISSUED_BY"`)
 	now := decoded[client.RunDetails](t, news.send(t, "GET", path, "")).Assertions
 	if len(now) != 4 || now[0].Active != dated || now[1].Active != "" || now[1].SupersededBy != corrected {
 		t.Fatalf("after two supersessions, the run has %+v, want only the dated successor in the place of its assertion", now)
@@ -101,8 +104,8 @@ func TestARunOfAssertionsIsFoundAndUndone(t *testing.T) {
 
 	news.badge(t, "UNVERIFIED")
 	news.inRun(t, run, "", "/assertions/batch", object{"writes": news.newAssertions(1)})
-	if got := news.runs(t, "").Runs; len(got) != 1 || got[0].Count != 5 || !got[0].UndoneAt.IsZero() {
-		t.Errorf("after a further assertion, the runs are %+v, want one of five that is not undone", got)
+	if got := news.runs(t, "").Runs; len(got) != 2 || got[1].Count != 5 || !got[1].UndoneAt.IsZero() {
+		t.Errorf("after a further assertion, the runs are %+v, want the correction, and one of five that is not undone", got)
 	}
 
 	var logged []string

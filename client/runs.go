@@ -69,13 +69,14 @@ type RunDetails struct {
 
 // RunAssertion is an assertion that a run has made.
 type RunAssertion struct {
-	ID           string `json:"id"`
-	ArtifactHash string `json:"artifactHash"`              // SHA-256, in lower-case hex
-	FileName     string `json:"originalFilename,omitzero"` // the team's name for the file
+	ID           string                 `json:"id"`
+	Type         protocol.AssertionType `json:"type"`
+	ArtifactHash string                 `json:"artifactHash"`              // SHA-256, in lower-case hex
+	FileName     string                 `json:"originalFilename,omitzero"` // the team's name for the file
 	// Active is the ID that undoing the run has to revoke: this assertion's, or that of the successor
 	// which has only added a date. It is "" if there is nothing left to revoke.
 	Active string `json:"active,omitzero"`
-	// SupersededBy is the ID of a successor that says something else, and is no part of the run.
+	// SupersededBy is the ID of a successor that says something else, and that undoing this run leaves alone.
 	SupersededBy string `json:"supersededBy,omitzero"`
 }
 

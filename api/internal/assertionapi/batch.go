@@ -71,7 +71,7 @@ func (a *API) writeBatch(c *gin.Context) error {
 	}
 	var run *store.RunRequest
 	// Only new assertions join a run, so no header can stand in the way of a revocation.
-	if slices.ContainsFunc(items, func(item *batchItem) bool { return item.outcome == writeCreated }) {
+	if slices.ContainsFunc(items, (*batchItem).makesAssertion) {
 		if run, err = a.Auth.JoinRun(c, &caller, store.AssertionsRun, ""); err != nil {
 			return err
 		}
@@ -213,7 +213,7 @@ func (a *API) writeItem(ctx context.Context, caller hosted.Caller, item *batchIt
 		item.result.Status = http.StatusCreated
 	}
 	a.Metrics.Written.WithLabelValues(outcome).Inc()
-	if item.outcome == writeCreated || item.outcome == writeSuperseded {
+	if item.makesAssertion() {
 		item.result.Lookup = a.Reader.LookupLink(written.State.Artifact)
 	}
 	if item.outcome != writeCoded {

@@ -37,6 +37,10 @@ type assertionWrite struct {
 	run     *store.RunRequest // of its request, or nil; only a new assertion joins it
 }
 
+func (w *assertionWrite) makesAssertion() bool {
+	return w.outcome == writeCreated || w.outcome == writeSuperseded
+}
+
 // decodeWrite parses the body of a write. id is the assertion that the request names, if it names one.
 type decodeWrite func(id [32]byte, document []byte) (assertionWrite, error)
 
@@ -70,8 +74,10 @@ func (a *API) supersedeAssertion(id [32]byte, document []byte) (assertionWrite, 
 	revocation, successor, err := decodeSupersession(document)
 	return assertionWrite{
 		outcome: writeSuperseded, spend: a.Auth.ChargeWrite, check: a.checkPayload(successor.Payload),
-		do: func(ctx context.Context, caller hosted.Caller, _ *store.RunRequest) (*assertions.Written, error) {
-			return a.Writer.Supersede(ctx, caller, id, revocation, successor)
+		do: func(ctx context.Context, caller hosted.Caller, run *store.RunRequest) (*assertions.Written, error) {
+			successor.Run = run
+			written, err := a.Writer.Supersede(ctx, caller, id, revocation, successor)
+			return written, runs.Explain(err)
 		},
 	}, err
 }
@@ -129,7 +135,7 @@ func (a *API) writing(decode decodeWrite) wire.Handler {
 		if err := write.spend(c, &caller); err != nil {
 			return err
 		}
-		if write.outcome == writeCreated {
+		if write.makesAssertion() {
 			if write.run, err = a.Auth.JoinRun(c, &caller, store.AssertionsRun, ""); err != nil {
 				return err
 			}

@@ -43,7 +43,20 @@ func (a *API) readRuns(c *gin.Context, v *portal.View, kind client.RunKind, page
 	if err != nil {
 		return err
 	}
-	v.Runs = found.Runs
+	v.Runs = make([]portal.Run, len(found.Runs))
+	for i, run := range found.Runs {
+		v.Runs[i].Run = run
+		if run.Kind != client.AssertionsRun {
+			continue
+		}
+		details, err := a.Runs.Show(c.Request.Context(), actor, run.ID, runs.Page{Limit: 1})
+		if err != nil {
+			return err
+		}
+		if len(details.Assertions) > 0 {
+			v.Runs[i].First = &details.Assertions[0]
+		}
+	}
 	if found.NextCursor != "" {
 		v.OlderRuns = v.Link("runs") + "&" + url.Values{"kind": {string(kind)}, "cursor": {found.NextCursor}}.Encode()
 	}

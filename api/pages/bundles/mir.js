@@ -2911,25 +2911,35 @@ async function revokeRun({ read, sign, send, errorOf: errorOf2, retry = (attempt
     const { results } = await send({ writes });
     let failure;
     for (const [index, { assertionId }] of writes.entries()) {
-      if (results[index].proven?.assertion.revoked) {
+      const assertion = results[index]?.proven?.assertion;
+      if (assertion?.id === assertionId && assertion.revoked) {
         waiting.delete(assertionId);
         counts.revoked++;
       } else {
-        failure ??= errorOf2(results[index]);
+        failure ??= errorOf2(results[index] ?? { status: 502, error: "the answer to a revocation is missing" });
       }
     }
     onProgress?.(counts.revoked);
     if (failure) throw Object.assign(failure, { progress: waiting.size < writes.length });
   }
   let cursor;
+  const cursors = /* @__PURE__ */ new Set();
+  let refusal;
   do {
     const { assertions = [], nextCursor } = await read(cursor ? { limit: BATCH, cursor } : { limit: BATCH });
-    if (cursor && nextCursor === cursor) throw new Error("the node has sent the same page of the run again");
+    if (cursors.has(nextCursor)) throw new Error("the node has sent the same page of the run again");
+    cursors.add(nextCursor);
     const waiting = new Set(assertions.flatMap(({ active }) => active ?? []));
-    if (waiting.size > 0) await retry(() => revoke(waiting));
+    try {
+      if (waiting.size > 0) await retry(() => revoke(waiting));
+    } catch (error) {
+      if (waiting.size === assertions.length) throw error;
+      refusal ??= error;
+    }
     counts.replaced += assertions.filter(({ supersededBy }) => supersededBy).length;
     cursor = nextCursor;
   } while (cursor);
+  if (refusal) throw refusal;
   return counts;
 }
 

@@ -14,17 +14,18 @@
 /**
  * @typedef {object} RunAssertion
  * @property {string} id
+ * @property {string} type
  * @property {string} artifactHash
  * @property {string} [originalFilename]
  * @property {string} [active] the ID that undoing the run has to revoke, if any
- * @property {string} [supersededBy] the ID of a successor that is no part of the run
+ * @property {string} [supersededBy] the ID of a successor that undoing this run leaves alone
  */
 /** @typedef {Run & {assertions?: RunAssertion[], nextCursor?: string}} RunDetails */
 /**
  * The outcome of one write in a batch.
  * @typedef {object} WriteResult
  * @property {number} status
- * @property {{assertion: {revoked: boolean}}} [proven]
+ * @property {{assertion: {id: string, revoked: boolean}}} [proven]
  * @property {string} [error]
  * @property {string} [hint]
  * @property {string} [code]
@@ -74,11 +75,12 @@ export async function revokeRun({ read, sign, send, errorOf, retry = (attempt) =
     const { results } = await send({ writes });
     let failure;
     for (const [index, { assertionId }] of writes.entries()) {
-      if (results[index].proven?.assertion.revoked) {
+      const assertion = results[index]?.proven?.assertion;
+      if (assertion?.id === assertionId && assertion.revoked) {
         waiting.delete(assertionId);
         counts.revoked++;
       } else {
-        failure ??= errorOf(results[index]);
+        failure ??= errorOf(results[index] ?? { status: 502, error: "the answer to a revocation is missing" });
       }
     }
     onProgress?.(counts.revoked);
@@ -87,13 +89,23 @@ export async function revokeRun({ read, sign, send, errorOf, retry = (attempt) =
 
   /** @type {string | undefined} */
   let cursor;
+  const cursors = new Set();
+  let refusal;
   do {
     const { assertions = [], nextCursor } = await read(cursor ? { limit: BATCH, cursor } : { limit: BATCH });
-    if (cursor && nextCursor === cursor) throw new Error("the node has sent the same page of the run again");
+    if (cursors.has(nextCursor)) throw new Error("the node has sent the same page of the run again");
+    cursors.add(nextCursor);
     const waiting = new Set(assertions.flatMap(({ active }) => active ?? []));
-    if (waiting.size > 0) await retry(() => revoke(waiting));
+    try {
+      if (waiting.size > 0) await retry(() => revoke(waiting));
+    } catch (error) {
+      // Unless the whole page has failed, the cause concerns single statements, and must not stop the later pages.
+      if (waiting.size === assertions.length) throw error;
+      refusal ??= error;
+    }
     counts.replaced += assertions.filter(({ supersededBy }) => supersededBy).length;
     cursor = nextCursor;
   } while (cursor);
+  if (refusal) throw refusal;
   return counts;
 }

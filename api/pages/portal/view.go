@@ -83,7 +83,7 @@ type View struct {
 	Claims      []*protocol.Claim
 	Private     map[string]bool // the IDs of those Claims that are private events
 	EventKeys   []client.EventKey
-	Runs        []client.Run
+	Runs        []Run
 	OlderRuns   string // the address of the page with the next Runs; "" for none
 	Visibility  string // of future events
 	Watched     []client.WatchedKey
@@ -173,4 +173,10 @@ func (v *View) IssuerName(id string) string {
 
 func (v *View) ownsKeyIn(states ...string) bool {
 	return slices.ContainsFunc(v.KeysIn(states...), func(k client.TeamKey) bool { return k.Owner == v.Account })
+}
+
+// Run is a row in a list of runs.
+type Run struct {
+	client.Run
+	First *client.RunAssertion // shows what kind of statements it has made; nil for events
 }

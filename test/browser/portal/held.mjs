@@ -86,7 +86,7 @@ test("a copy of a denied fake is held back, and a run of statements is undone", 
     await steps.follow(page, "Runs and undo");
     const name = `${longName} and 1 more file`;
     const run = page.locator("#runs li", { hasText: name });
-    await see(run, /^2 statements · .* · by you$/);
+    await see(run, /^2 statements · We created or published this · .* · by you$/);
     await page.route("**/undo", (route) => route.abort(), { times: 1 });
     await steps.push(page, `Undo “${name}”`);
     await see(page.getByRole("dialog"), /^2 statements · .* will be withdrawn/);

@@ -20,6 +20,7 @@ export type Run = {
 };
 export type RunAssertion = {
     id: string;
+    type: string;
     artifactHash: string;
     originalFilename?: string;
     /**
@@ -27,7 +28,7 @@ export type RunAssertion = {
      */
     active?: string;
     /**
-     * the ID of a successor that is no part of the run
+     * the ID of a successor that undoing this run leaves alone
      */
     supersededBy?: string;
 };
@@ -39,6 +40,7 @@ export type WriteResult = {
     status: number;
     proven?: {
         assertion: {
+            id: string;
             revoked: boolean;
         };
     };

@@ -286,7 +286,7 @@ export class Chosen {
     const forget = hasContentCodes || publicFiles.has(this) ? remember(this.hash, this.name) : undefined;
     try {
       const unsigned = this.unsigned(data);
-      if (replaced) return await patiently(() => sendSuccessor(sign, replaced, members, unsigned));
+      if (replaced) return await patiently(() => sendSuccessor(sign, replaced, members, unsigned, run));
       const post = async () => ask("POST", "/assertions", { ...(await sign(members)), ...unsigned }, { ...run });
       return (await patiently(post)).assertion;
     } catch (error) {

@@ -102,8 +102,10 @@ function choices() {
 /** Remembers the choices, and returns the list's name and run. A retry of the same upload continues that run. */
 export async function beginUpload() {
   const { name, names, rows } = table;
-  rememberChoices(names, new FormData(form));
-  return { name, ...(await runOfUpload([form.dataset.account, name, names, rows, choices(), unticked()])) };
+  document.querySelector("#runs ~ .message")?.replaceChildren(); // it is about an earlier list
+  const run = await runOfUpload([form.dataset.account, name, names, rows, choices(), unticked()]);
+  rememberChoices(names, new FormData(form), run.id);
+  return { name, ...run };
 }
 
 /** Returns the table's rows, and a function that makes an event of a row or records why it is none. */
@@ -269,9 +271,11 @@ export async function open([file, ...more]) {
 select("filter").addEventListener("change", listValues);
 select("time").addEventListener("change", proposeClock);
 form.addEventListener("change", preview);
-document.addEventListener("list-undone", () => {
-  select("zone").value = "";
-  select("order").value = "";
+document.addEventListener("list-undone", (event) => {
+  if (event instanceof CustomEvent && event.detail) {
+    select("zone").value = "";
+    select("order").value = "";
+  }
   element("#progress + .message").textContent = ""; // it counts events that may be gone
   if (!form.hidden) preview();
 });

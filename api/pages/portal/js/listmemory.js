@@ -10,9 +10,12 @@ const UNFINISHED = `mir-unfinished-list:${issuer}:`;
 /** Returns the last choices for an export with these columns. @param {string[]} names */
 export const recallChoices = (names) => JSON.parse(localStorage.getItem(CHOICES + names) ?? "{}");
 
-/** The same export must become the same events next time. @param {string[]} names @param {FormData} choices */
-export function rememberChoices(names, choices) {
-  localStorage.setItem(CHOICES + names, JSON.stringify(Object.fromEntries(choices)));
+/**
+ * The same export must become the same events next time.
+ * @param {string[]} names @param {FormData} choices @param {string} run the ID of the upload that has made them
+ */
+export function rememberChoices(names, choices, run) {
+  localStorage.setItem(CHOICES + names, JSON.stringify({ ...Object.fromEntries(choices), run }));
 }
 
 /**
@@ -28,15 +31,17 @@ export async function runOfUpload(upload) {
 }
 
 /**
- * Forgets a run that has been undone, and tells the page. The time zones and the orders of dates are forgotten too,
+ * Forgets a run that has been undone, and tells the page. Its time zone and its order of dates are forgotten too,
  * because they are the usual reason, and a wrong one is hard to see.
  * @param {string} id
  */
 export function forgetUndone(id) {
+  let wasLatest = false;
   for (const [item, value] of Object.entries(localStorage)) {
     if (item.startsWith(UNFINISHED) && value === id) localStorage.removeItem(item);
-    if (!item.startsWith(CHOICES)) continue;
+    if (!item.startsWith(CHOICES) || JSON.parse(value).run !== id) continue;
     localStorage.setItem(item, JSON.stringify({ ...JSON.parse(value), zone: undefined, order: undefined }));
+    wasLatest = true;
   }
-  document.dispatchEvent(new Event("list-undone"));
+  document.dispatchEvent(new CustomEvent("list-undone", { detail: wasLatest }));
 }

@@ -140,11 +140,14 @@ function forEachFile(files, summary, work) {
   });
 }
 
-/** Returns the headers of a new run, which is named after its files. @param {Chosen[]} files */
-function runOf([first, ...more]) {
-  if (more.length === 0) return runHeaders(newRunId(), first?.name ?? "");
+/**
+ * Returns the headers of a run, with a name for these files. The node keeps the name from the first one that it stores.
+ * @param {string} id @param {Chosen[]} files
+ */
+function runOf(id, [first, ...more]) {
+  if (more.length === 0) return runHeaders(id, first.name);
   const key = more.length === 1 ? "do.runs.source.1" : "do.runs.source";
-  return runHeaders(newRunId(), text(key, first.name, more.length));
+  return runHeaders(id, text(key, first.name, more.length));
 }
 
 define({
@@ -166,9 +169,10 @@ define({
       await forEachFile(all, summary, async (one) => {
         if (await one.maySign(type)) allowed.push(one);
       });
-      const batch = { sign, sayingAbout, data, publicFiles, warnings, run: runOf(allowed) };
+      const id = newRunId();
       await forEachFile(allowed, summary, async (one) => {
-        await one.publish(batch);
+        const run = runOf(id, allowed.slice(allowed.indexOf(one)));
+        await one.publish({ sign, sayingAbout, data, publicFiles, warnings, run });
         published++;
       });
     } finally {

@@ -1,4 +1,5 @@
 // Replacing a statement with another one about the same file.
+import { newRunId, runHeaders } from "../../js/runs.js";
 import { ask } from "./common.js";
 import { teamDetailsOf } from "./teamdetails.js";
 
@@ -9,15 +10,17 @@ import { teamDetailsOf } from "./teamdetails.js";
  * Sends the successor of a statement, and returns it. It keeps the team's newest note, unless it has its own.
  * @param {import("./records.js").Sign} sign @param {string} assertionId the one that ends
  * @param {object} members those that are signed @param {Metadata & {note?: string}} unsigned
+ * @param {Record<string, string>} [run] the headers of its run
  * @returns {Promise<{id: string, type: string}>}
  */
-export async function sendSuccessor(sign, assertionId, members, unsigned) {
-  const { assertion } = await ask("POST", `/assertions/${assertionId}/supersede`, {
+export async function sendSuccessor(sign, assertionId, members, unsigned, run) {
+  const body = {
     ...unsigned,
     note: unsigned.note || (await teamDetailsOf(assertionId)).note,
     ...(await sign({ ...members, supersedes: assertionId })),
     revocation: await sign({ action: "SUPERSEDE", assertionId }),
-  });
+  };
+  const { assertion } = await ask("POST", `/assertions/${assertionId}/supersede`, body, { ...run });
   return assertion;
 }
 
@@ -39,7 +42,9 @@ export async function supersede(sign, assertionId, saying, approve) {
   // A file's name from an earlier release goes along, so that the node drops a title which only repeats it.
   const kept = { ...old.metadata, context: saying || context ? undefined : old.metadata?.context };
   approve?.(kept);
-  return sendSuccessor(sign, assertionId, members, kept);
+  // Undoing a mere repeat would withdraw a statement that was there before.
+  const run = saying && runHeaders(newRunId(), (await teamDetailsOf(assertionId)).fileName);
+  return sendSuccessor(sign, assertionId, members, kept, run);
 }
 
 /**

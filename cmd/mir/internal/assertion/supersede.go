@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -83,6 +84,10 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 	plan, lost, err := signer.successorPlan(record, signedDuringTheft(&before.Assertion), draft.Type, file)
 	if err != nil {
 		return err
+	}
+	signer.home.Run = client.NewRunID()
+	if !signer.flags.withoutName {
+		signer.home.RunSource = cmp.Or(file.name(), before.OriginalFilename)
 	}
 	next, err := signer.replace(id, draft, beside, file.path, reason)
 	if earlier, isRepeat := errors.AsType[repeatError](err); isRepeat {

@@ -82,7 +82,8 @@ func (r *Rules) eachAssertion(
 // follow says what has become of a run's assertion. A successor that has only added a date takes its place.
 func (r *Rules) follow(ctx context.Context, state store.AssertionState) (client.RunAssertion, error) {
 	row := client.RunAssertion{
-		ID: protocol.AssertionID(state.IDHash), ArtifactHash: hex.EncodeToString(state.Artifact[:]),
+		ID: protocol.AssertionID(state.IDHash), Type: protocol.AssertionType(state.Type),
+		ArtifactHash: hex.EncodeToString(state.Artifact[:]),
 	}
 	for range assertions.MaxOfIssuer {
 		if state.Revocation == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"mirnode/internal/format/dateline"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -163,6 +164,9 @@ func (s *Service) Supersede(
 	payload, err := readRevocation(id, old, protocol.ActionSupersede)
 	if err != nil {
 		return nil, err
+	}
+	if payload.Reason == dateline.Reason { // the successor stays a part of the old assertion's run
+		successor.Run = nil
 	}
 	d, err := readSubmission(successor)
 	if err != nil {
