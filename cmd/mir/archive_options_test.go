@@ -102,7 +102,11 @@ func testWordsThatCannotBeMeant(t *testing.T, n *newsroom) {
 	n.write("flat/i.txt", "words i", "flat/draft-j.txt", "words j")
 	n.run(0, "ulimit -v 8000000; "+claim+"flat/* --exclude 'draft-*'", "(signed: 1, not selected: 1)")
 	n.run(1, claim+"flat/*", heldByRule+" --exclude 'draft-*' of flat")
-	n.run(1, claim+"flat", heldByRule)
+	n.run(1, claim+"flat/* --skip-signed", heldByRule, "confirm a run over its folder")
+	n.write("deep/drafts/2026/k.txt", "words k", "deep/done/2026/wip-l.txt", "words l")
+	n.run(0, claim+"deep/*/*/*.txt --exclude drafts --exclude 'deep/*/*/wip-*'", "(not selected: 2)")
+	n.write("deep/drafts/2026/m.txt", "words m")
+	n.run(1, claim+"deep", "(left out: 3)")
 }
 
 // testNarrowerOptions expects an exclusion to stay, and other narrower options only if the next run

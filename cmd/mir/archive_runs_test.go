@@ -81,15 +81,21 @@ func testRunsOfOthers(t *testing.T, n *newsroom) {
 		t.Error("undoing other runs has revoked the laptop's archive")
 	}
 
-	// A successor that says something else is no part of the run.
+	// A successor that says something else is a run of its own.
 	n.write("pair/h.txt", "others h", "pair/i.txt", "others i")
 	id = runID.FindString(n.run(0, "mir assert pair --type ISSUED_BY"))
 	n.run(2, "mir assertion revoke "+id, "mir assertion revoke --run "+id)
 	n.run(0, "mir assertion supersede --context Corrected "+n.claim("others h").ID)
 	successor := "mir assertion revoke " + n.claim("others h").ID
-	n.run(1, "mir assertion revoke --run "+id, "(revoked: 1, failed: 1)", successor)
-	n.run(0, "mir issuer runs | grep pair | grep -v undone; "+successor)
-	n.run(0, "mir assertion revoke --run "+id+"; mir issuer runs | grep pair", "(already revoked: 2)", "undone")
+	n.run(0, "mir assertion revoke --run "+id, "(revoked: 1, already revoked: 1)", successor)
+	n.run(0, "mir assertion revoke --run last", "1 statement from h.txt", "(revoked: 1)")
+
+	// A source without rules does not take over those of another type in a fresh checkout.
+	for night := range 2 {
+		n.write(fmt.Sprintf("releases/site/stock/%d.txt", night), fmt.Sprint("others stock ", night))
+		n.run(0, inFreshCheckout("desk.key", "mir assert releases/site --type ISSUED_BY --key env:SIGNING_KEY; "+
+			"mir assert releases/site --type METHOD --scope camera --exclude stock"), "(signed: 1")
+	}
 
 	// Without names, the home learns neither the source nor its rules.
 	n.write("secret/f.txt", "others f", "secret/embargo/g.txt", "others g")

@@ -46,8 +46,18 @@ func (h *heldFiles) show(r *run) {
 		cli.Note(r.cmd, "Saved rules also hold %s.", amount.Count(len(names)-mostShown, "further file"))
 	}
 	if len(names) > 0 && r.named == nil {
-		cli.Note(r.cmd, "A yes also applies to later runs.%s", r.rules.describeForgotten())
+		cli.Note(r.cmd, "%s", h.describeYes(r.rules))
 	}
+}
+
+// describeYes says what a yes does beyond this run.
+func (h *heldFiles) describeYes(b *rulebook) string {
+	for _, args := range h.by {
+		if len(args) > 1 || !args[""] {
+			return "A yes also applies to later runs." + b.describeForgotten()
+		}
+	}
+	return "A yes for named files applies only once. To remove a rule, confirm a run over its folder." + b.describeForgotten()
 }
 
 // describeForgotten returns a sentence about the rules that a yes removes, after a space, or "".
@@ -117,8 +127,8 @@ func (r *run) concludeRules() error {
 		return nil
 	case !r.Yes:
 		return cli.Rejected(cli.WithHint("saved rules have held "+amount.Count(len(r.held.reasons), "file"),
-			"Look for a forgotten option or a renamed folder. If you mean to sign these files, run the command once at a "+
-				"terminal, or once with --yes."+r.rules.describeForgotten()))
+			"Look for a forgotten option or a renamed folder. If you mean to sign these files, run the command at a "+
+				"terminal, or add --yes. "+r.held.describeYes(r.rules)))
 	}
 	for other, args := range r.held.by {
 		for arg := range args {

@@ -52,6 +52,22 @@ func (r *run) replaceCopies(sources []*savedSource) error {
 	if !r.copiesRules() {
 		return nil
 	}
+	// A source without rules matters only beside one that has some, whose rules it would otherwise take over.
+	// Thousands of plain folders must not push a rule out of the home's copy.
+	hasRules := map[string]bool{} // by name
+	for _, one := range r.rules.saved.all {
+		hasRules[one.name()] = hasRules[one.name()] || (one.Issuer == r.Issuer && !one.isPlain())
+	}
+	isSent := map[string]bool{}
+	for _, one := range sources {
+		isSent[one.name()] = true
+	}
+	for _, one := range r.rules.saved.all {
+		isSibling := one.Issuer == r.Issuer && isSent[one.name()] && hasRules[one.name()]
+		if isSibling && one.isPlain() && !slices.Contains(sources, one) {
+			sources = append(sources, one)
+		}
+	}
 	for some := range slices.Chunk(sources, client.MaxHashes) {
 		var request client.SavedSources
 		for _, one := range some {
@@ -59,8 +75,8 @@ func (r *run) replaceCopies(sources []*savedSource) error {
 			if err != nil {
 				return err
 			}
-			if len(rulesOf(one, one.Usual))+len(rulesOf(one, one.Part))+len(one.Waives) == 0 {
-				rules = nil // so that thousands of plain folders cannot push out a rule
+			if !hasRules[one.name()] {
+				rules = nil
 			}
 			source := strings.ToValidUTF8(filepath.ToSlash(one.Source), "\uFFFD")
 			request.Sources = append(request.Sources, client.SavedRules{Source: source, Type: one.Type, Rules: rules})
@@ -77,4 +93,9 @@ func (r *run) replaceCopies(sources []*savedSource) error {
 			fault.Message)
 	}
 	return nil
+}
+
+// isPlain reports whether a source has nothing to remember.
+func (s *savedSource) isPlain() bool {
+	return len(rulesOf(s, s.Usual))+len(rulesOf(s, s.Part))+len(s.Waives) == 0
 }

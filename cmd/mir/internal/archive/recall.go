@@ -65,13 +65,18 @@ func (r *run) recall(args []string) (err error) {
 func (r *run) foldersOfExcluded(args []string) map[string]filter {
 	folders := map[string]filter{}
 	for _, arg := range args {
-		switch folder := filepath.Dir(arg); {
-		case !isFile(arg):
-		case r.excludesArgument(arg):
-			folders[folder] = filter{Exclude: r.filterFor(folder).Exclude, ExcludeCredit: r.ExcludeCredit}
-		case len(r.ExcludeCredit) > 0:
-			folders[folder] = filter{Exclude: folders[folder].Exclude, ExcludeCredit: r.ExcludeCredit}
+		if !isFile(arg) || !r.excludesArgument(arg) {
+			continue
 		}
+		folder, name := filepath.Dir(arg), filepath.Base(arg)
+		kept := Selection{Exclude: fromTopOf(folder, r.Exclude)}
+		switch {
+		case r.excludesArgument(filepath.Join(folder, "any other file")):
+			kept.Exclude = []string{"*"}
+		case kept.compile() == nil && !kept.excludes(name): // the pattern cannot be written from that folder
+			kept.Exclude = []string{literalPattern(name)}
+		}
+		folders[folder] = filter{Exclude: union(folders[folder].Exclude, kept.Exclude)}
 	}
 	return folders
 }

@@ -71,7 +71,7 @@ func rulesOf(source *savedSource, f filter) (rules []*rule) {
 // rulebook has the saved rules that bind a command. It is safe for concurrent use once the run has begun.
 type rulebook struct {
 	saved     *savedSources
-	hasRules  bool                    // it is false in a nightly run that repeats its options
+	hasRules  bool                    // any source has a rule that the command does not repeat
 	kind      protocol.AssertionType  // of the run
 	sources   map[string]*savedSource // by [placeOf]
 	lists     []*savedSource          // the sitemaps and feeds of the websites that the command names

@@ -135,6 +135,12 @@ var (
 // alternatives matches {a,b} in an escaped pattern.
 var alternatives = lazyregexp.New(`\\\{([^{}]*)\\\}`)
 
+// special matches the characters that a pattern would not take literally.
+var special = lazyregexp.New(`[][{}*\\\x{FFFD}]`)
+
+// literalPattern returns a pattern for one path from the top.
+func literalPattern(inner string) string { return "/" + special.ReplaceAllString(inner, "?") }
+
 func compilePatterns(patterns []string) (compiled []pattern, _ error) {
 	for _, given := range patterns {
 		expression, err := compilePattern(given)

@@ -122,8 +122,11 @@ func (u *undoing) revocationWrite(o outcome) *write {
 					u.successors = append(u.successors, u.revocationWrite(o))
 					return
 				case next != "":
-					err = errors.New("its assertion was replaced by one that is not part of this run; to revoke that too, " +
-						"run: " + cli.Suggested(u.home.cmd, "mir assertion revoke "+next))
+					o.Outcome = revokedBefore
+					o.Warning = "was replaced by an assertion that is not part of this run; to revoke that too, run: " +
+						cli.Suggested(u.home.cmd, "mir assertion revoke "+next)
+					u.report.add(o)
+					return
 				}
 			}
 			var after client.ProvenAssertion
@@ -137,7 +140,7 @@ func (u *undoing) revocationWrite(o outcome) *write {
 				o.Outcome, o.Reason = failed, cli.FaultOf(err).Message
 			case !after.Assertion.Revoked:
 				o.Outcome, o.Reason = failed, "its assertion is still active, because an anchored key signed it and "+
-					"this key is not anchored"
+					"this key is not anchored; use an anchored key, or undo the run in the portal"
 			case result.Status == http.StatusOK:
 				o.Outcome = revokedBefore
 			}

@@ -10,8 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"mirnode/internal/base/lazyregexp"
 )
 
 // This file notices that an excluded folder is gone. It may have been renamed, so that its pattern no
@@ -152,14 +150,10 @@ func (l *layout) matchesInside(folder string, patterns []string) bool {
 // doubtsOf returns a rule for each doubtful folder of a source.
 func doubtsOf(source *savedSource) (rules []*rule) {
 	for _, name := range slices.Sorted(maps.Keys(source.Layout.Doubtful)) {
-		// A question mark stands for each character that a pattern would not take literally.
-		text := "/" + special.ReplaceAllString(name, "?")
-		one := rulesOf(source, filter{Exclude: []string{text}})[0]
+		one := rulesOf(source, filter{Exclude: []string{literalPattern(name)}})[0]
 		one.reason = fmt.Sprintf("is in a new folder that may be the excluded folder %s, which is gone (to leave it out, "+
 			"add %s)", path.Join(source.name(), source.Layout.Doubtful[name].Was), one.option)
 		rules = append(rules, one)
 	}
 	return rules
 }
-
-var special = lazyregexp.New(`[][{}*\\\x{FFFD}]`)
