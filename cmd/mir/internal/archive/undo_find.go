@@ -115,11 +115,12 @@ func (f *runFinder) names() (names []string, _ error) {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
 	}
-	for _, e := range slices.Backward(entries) {
+	for _, e := range entries {
 		if name, isList := strings.CutSuffix(e.Name(), listSuffix); isList && len(name) >= len(nameTime) {
 			names = append(names, name)
 		}
 	}
+	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(b, a) })
 	return names, nil
 }
 
