@@ -100,6 +100,7 @@ test("an owner who has lost her only passkey needs one command and one change of
   await reportPhone(laptop, phone, new Date());
   await see(laptop.locator("#loss"), "ask the server's operator");
   await look(laptop, "portal-lost-waiting");
+  await laptop.goto("about:blank"); // the checklist keeps asking, and leaves for /login once the reset ends its session
   await laptop.goto(mir("admin", "account", "reset", owner.email).match(/http\S+/)[0]);
   await steps.loading(laptop, () => push(laptop, "Log in"));
   await laptop.goto("/portal");
