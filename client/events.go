@@ -14,7 +14,14 @@ type Event struct {
 	UserExternalID string `json:"userExternalId"` // the domain's own ID of the user; no node stores it
 	Type           string `json:"eventType"`      // such as transaction.completed, or shop.example:review.submitted
 	OccurredAt     string `json:"occurredAt"`     // RFC 3339, with the time zone
+	// EventExternalID is the domain's own ID of the event, such as an order's number, or "". The node keeps
+	// only a keyed digest. Earlier releases refuse an event that has one.
+	EventExternalID string `json:"eventExternalId,omitzero"`
 }
+
+// PrecisionHeader has the value "minute" in a request whose whole minutes each stand for their minute, as
+// in a list without seconds.
+const PrecisionHeader = "Mir-Precision"
 
 // SendEvents sends any number of events to the issuer's home, which makes claims of them, and yields
 // each one's result in order, as SubmitClaims does. It needs the issuer's API key. Private events

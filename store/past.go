@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"mirnode/internal/format/eventtraits"
 	"mirnode/protocol"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/privatedb"
@@ -45,6 +46,9 @@ type Past struct {
 
 	// Claims are the wanted claims of the domain, the private ones first. Damaged ones are left out.
 	Claims []PastClaim
+	// Erased are the domain's events about the subject that were erased singly, or that are dated after the
+	// erasure of their user. They are not bounded by time. Erasures from before log.db 10 are not among them.
+	Erased []PastErasure
 
 	store      *Store
 	userErased time.Time
@@ -55,6 +59,14 @@ type Past struct {
 type PastClaim struct {
 	HeldClaim
 	Type string
+}
+
+// PastErasure is what is left of an erased event, so that it can be recognised at another precision.
+type PastErasure struct {
+	Type    string // in lower case
+	At      time.Time
+	Traits  eventtraits.Traits
+	Erasure *ErasedError
 }
 
 // Erasure returns the erasure of the user, if that was at or after an event's time, or else that of a
