@@ -31,11 +31,14 @@ const (
 	roleZone  = "zone"
 	// RoleStatus is the role of the column by which Options.Statuses chooses rows.
 	RoleStatus = "status"
+	// RoleID is the role of the column with the shop's own IDs of its events. It is never guessed, because an
+	// event_id may be that of a concert.
+	RoleID = "id"
 )
 
 var (
 	eventRoles  = []string{RoleType, RoleDomain, RoleUser, RoleSubject, RoleTimestamp, RoleMetadata}
-	helperRoles = []string{roleClock, roleZone, RoleStatus}
+	helperRoles = []string{roleClock, roleZone, RoleStatus, RoleID}
 )
 
 // usualNames are the plain names that have a role without any option.
@@ -45,7 +48,8 @@ var usualNames = map[string]string{
 	"user":   RoleUser, "userid": RoleUser, "userexternalid": RoleUser, "externaluserid": RoleUser,
 	"subject":   RoleSubject,
 	"timestamp": RoleTimestamp, "time": RoleTimestamp, "occurredat": RoleTimestamp,
-	"metadata": RoleMetadata,
+	"metadata":        RoleMetadata,
+	"eventexternalid": RoleID,
 }
 
 // These patterns match plain names.
@@ -72,7 +76,8 @@ func (r *Rules) RoleOf(name string) string {
 	}
 	role := RoleOf(name)
 	signedOnly := role == RoleSubject || strings.HasPrefix(role, RoleMetadata)
-	if r.maps(role) || signedOnly && r.options.Purpose != Sign {
+	isSigned := r.options.Purpose == Sign
+	if r.maps(role) || (signedOnly && !isSigned) || (role == RoleID && isSigned) {
 		return ""
 	}
 	return role
@@ -102,7 +107,7 @@ type Columns struct {
 	export *export  // nil unless the list was recognised
 
 	// The positions of columns, or -1.
-	user, subject, kind, domain, timestamp, clock, zone, status int
+	user, subject, kind, domain, timestamp, clock, zone, status, id int
 
 	filters []filter
 	// undecided are the columns by which rows may have to be chosen, and no option does so.
@@ -149,6 +154,7 @@ func (r *Rules) bind(names []string) (*Columns, *Fault) {
 		return nil, f
 	}
 	c.user, c.subject, c.kind, c.domain = c.at(RoleUser), c.at(RoleSubject), c.at(RoleType), c.at(RoleDomain)
+	c.id = c.at(RoleID)
 	c.findTime()
 	for i, name := range c.names {
 		c.words = append(c.words, words(name))
@@ -375,7 +381,7 @@ func (c *Columns) checkComplete() *Fault {
 		{RoleType, o.Type != "" || typed}, {RoleDomain, o.Domain != "" || o.Purpose != Sign},
 		{RoleUser, c.subject >= 0}, {RoleTimestamp, false},
 		{roleClock, !c.rules.maps(roleClock)}, {roleZone, !c.rules.maps(roleZone)},
-		{RoleStatus, !c.rules.maps(RoleStatus)},
+		{RoleStatus, !c.rules.maps(RoleStatus)}, {RoleID, !c.rules.maps(RoleID)},
 	} {
 		if !need.given && c.at(need.role) < 0 {
 			missing = append(missing, need.role)

@@ -16,6 +16,10 @@ type Event struct {
 	Type, Domain  string
 	// Time is in UTC, in the format of RFC 3339.
 	Time string
+	// IsMinute means that the time was written without seconds.
+	IsMinute bool
+	// ID is the domain's own ID of the event, or "". A list that is signed here has none.
+	ID string
 }
 
 // unfinished matches the folded statuses of orders that are certainly not completed purchases. It
@@ -25,6 +29,9 @@ var unfinished = lazyregexp.New(`fail|void|pending|cancel|declin|denied|^(wc-)?r
 	`^requires_|^blocked$|reject|awaiting.payment|(^|payment )refund$|chargeback|withdrawal|^d[eé]bit$|^memo$|` +
 	`abgelehnt|^rückzahlung|^erstattet|autorisierung|^soll$|refusé|^rembours|annul|en attente|échou|autorisation|` +
 	`rechazad|denegad|^reembols|pendiente|fallid|autorización`)
+
+// withoutSeconds matches a time whose first colon is followed only by minutes.
+var withoutSeconds = lazyregexp.New(`^[^:]*:[0-9]{2}[^:]`)
 
 // anyValueHint says how to confirm that a column of statuses does not matter.
 func (c *Columns) anyValueHint(column int) string {
@@ -84,6 +91,11 @@ func (c *Columns) read(cells []string, money []int) (Event, *Fault) {
 	var f *Fault
 	if e.Time, f = c.readTime(cells); f != nil {
 		return e, f.about(RoleTimestamp)
+	}
+	e.IsMinute = strings.HasSuffix(e.Time, ":00Z") &&
+		withoutSeconds.MatchString(cellAt(cells, c.timestamp)+" "+cellAt(cells, c.clock))
+	if e.ID, f = eventID(cellAt(cells, c.id)); f != nil {
+		return e, f.about(RoleID)
 	}
 	return e, nil
 }

@@ -147,6 +147,9 @@ func (r *Rules) mapColumn(key, name string) error {
 			hint = "did you mean " + near + "? " + hint
 		}
 		return fault(ReasonOption, fmt.Sprintf("--columns: an event has no %.60q", key), hint)
+	case role == RoleID && r.options.Purpose == Sign:
+		return fault(ReasonOption, "--columns: only a node can keep an event's ID",
+			"To tell events apart with a value that becomes public, use --columns metadata.order=NAME.")
 	case role == roleZone && name == "":
 		r.noZone = true
 	case name == "": // it would match every empty cell

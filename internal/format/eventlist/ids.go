@@ -43,6 +43,18 @@ func CheckID(id string) *Fault {
 	return nil
 }
 
+// eventID returns the event's ID in a cell, which is "" for a missing value. An ID that a spreadsheet has
+// changed would count its event twice, or join two events.
+func eventID(cell string) (string, *Fault) {
+	switch {
+	case cell == "" || userid.Null(cell):
+		return "", nil
+	case userid.Shortened(cell), userid.Decimals(cell), userid.Damage(cell) != "":
+		return "", CheckID(cell)
+	}
+	return cell, nil
+}
+
 // checkUser returns why a cell is not taken as a user's ID, or nil if it is.
 func (r *Rules) checkUser(id string) *Fault {
 	switch {

@@ -81,7 +81,8 @@ func (r *Rules) Open(in *Input) (*Table, error) {
 			t.read = append(t.read, i)
 		}
 	}
-	if t.order = max(0, slices.IndexFunc(t.plain, orderNumber.MatchString)); t.reads(t.order) {
+	t.order = max(0, slices.IndexFunc(t.plain, orderNumber.MatchString))
+	if t.reads(t.order) && t.order != t.id {
 		t.order = -1
 	}
 	t.provenOrder = func() dateOrder { return t.surveyed().order }
@@ -89,6 +90,15 @@ func (r *Rules) Open(in *Input) (*Table, error) {
 		return nil, f
 	}
 	return t, nil
+}
+
+// OrderColumn returns the name and the position of a column that has the orders' numbers by its name, and is
+// not read. The position is -1 if there is none, or if the events have IDs.
+func (t *Table) OrderColumn() (name string, column int) {
+	if t.order < 0 || t.id >= 0 || !orderNumber.MatchString(t.plain[t.order]) {
+		return "", -1
+	}
+	return t.names[t.order], t.order
 }
 
 // openText reads a text up to the names of its columns.

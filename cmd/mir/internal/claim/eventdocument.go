@@ -194,7 +194,7 @@ func valueText(role string, v strictjson.Value) (string, error) {
 	case role == "", role == eventlist.RoleStatus:
 		return v.Literal(), nil
 	case v.Kind() == strictjson.Number && wholeNumber.MatchString(v.Literal()) &&
-		(role == eventlist.RoleUser || role == eventlist.RoleTimestamp):
+		(role == eventlist.RoleUser || role == eventlist.RoleTimestamp || role == eventlist.RoleID):
 		return v.Literal(), nil
 	}
 	return "", cellFault(role, fmt.Sprintf("the value is %v instead of a string", v.Kind()),
