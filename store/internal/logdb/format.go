@@ -44,7 +44,7 @@ var (
 	// notes: hash in an assertion's ID → this node's own note on it.
 	NotesBucket = []byte("notes")
 	// file names: an issuer's ID, a file's SHA-256 → the issuer's name for the file. The first row
-	// creates this bucket and each of the next five, so a store may lack them.
+	// creates this bucket and each of the next six, so a store may lack them.
 	FileNamesBucket = []byte("file names")
 	// files without codes: an issuer's ID, a file's SHA-256 → 1.
 	NoCodesBucket = []byte("files without codes")
@@ -54,11 +54,14 @@ var (
 	RunItemsBucket = []byte("run items")
 	// saved rules: see savedrules.go in package store.
 	SavedRulesBucket = []byte("saved rules")
+	// erased users: see erasedusers.go in package store.
+	ErasedUsersBucket = []byte("erased users")
 
 	// teamBuckets have what only an issuer's team sees. Each value has a checksum, and a bucket's
 	// sequence is the number of its keys.
 	teamBuckets = [][]byte{
 		NotesBucket, FileNamesBucket, NoCodesBucket, RunsBucket, RunOrderBucket, RunItemsBucket, SavedRulesBucket,
+		ErasedUsersBucket,
 	}
 
 	identityKey   = []byte("identity")   // 16 random bytes, kept secret: see indexkey.Hasher

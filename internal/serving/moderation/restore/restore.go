@@ -67,6 +67,10 @@ const (
 	PrivateErasure Kind = "private-erasure"
 	// EventVisibility says whether an issuer has chosen private or public events for a domain.
 	EventVisibility Kind = "event-visibility"
+	// EventSecret is a domain's subject secret, sealed under the master key, and ErasedUser is the digest
+	// of a user whom the domain has erased. Package events describes their states.
+	EventSecret Kind = "event-secret"
+	ErasedUser  Kind = "erased-user"
 	// AssertionEnd is the revocation of an assertion, and Denial is an issuer's NOT_ISSUED_BY about a file.
 	// Package lost describes their states.
 	AssertionEnd Kind = "assertion-end"
