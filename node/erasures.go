@@ -8,6 +8,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/serving/moderation/erasure"
 	"mirnode/internal/serving/peers"
+	"mirnode/internal/serving/rules/private"
 	"mirnode/internal/serving/view"
 	"mirnode/protocol"
 )
@@ -22,9 +23,10 @@ func (p *parts) openErasures(ctx context.Context) (_ view.Part, err error) {
 	if err != nil {
 		return view.Part{}, err
 	}
+	p.erasuresOpen.Store(p.erasures)
 	started := p.now()
 	worker := erasure.Worker{
-		Requests: p.erasures, Traces: subjectTraces{p}, Alert: p.alertOfErasure,
+		Requests: p.erasures, Traces: subjectTraces{p}, Alert: p.alertOfErasure, ForgetTimes: p.forgetTimes,
 		CaughtUp: func() bool { return p.hasCaughtUp(started) },
 		Eraser:   erasure.Eraser{Store: p.store, Node: p.config.Domain, Network: p.declarations.Network, Now: p.now},
 	}
@@ -32,6 +34,18 @@ func (p *parts) openErasures(ctx context.Context) (_ view.Part, err error) {
 		worker.Eraser.Sign = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
 	}
 	return worker.Part(), nil
+}
+
+// userErased is the store's hook for claims whose user is erased.
+func (p *parts) userErased(claim *protocol.Claim) bool { return p.erasuresOpen.Load().NamesUser(claim) }
+
+// erasedTimes returns the access to the times of erased events, which a node without private events has too.
+func (p *parts) erasedTimes() *private.Events {
+	return &private.Events{Store: p.store, Revocations: p.revoking.journal}
+}
+
+func (p *parts) forgetTimes(ctx context.Context, domain, subject string, issued time.Time) error {
+	return p.erasedTimes().ForgetTimes(ctx, domain, subject, issued)
 }
 
 // hasCaughtUp reports whether the node has all that was logged before its start, or has waited long enough.

@@ -74,6 +74,7 @@ type parts struct {
 	keyFacts     keyfacts.Parts
 	seniority    *seniority.Judge
 	erasures     *erasure.Requests
+	erasuresOpen atomic.Pointer[erasure.Requests] // the same for the store, which is opened earlier
 	selecting    selecting
 
 	issuing   issuing

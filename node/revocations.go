@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/serving/moderation/lost"
 	"mirnode/internal/serving/moderation/restore"
+	"mirnode/internal/serving/rules/private"
 	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/serving/view"
 	"mirnode/store"
@@ -190,7 +191,9 @@ func (p *parts) recordErasure(ctx context.Context, record [32]byte, trace store.
 	if err != nil {
 		return err
 	}
-	return p.revoking.journal.Record(ctx, restore.States{key: string(state)})
+	states := restore.States{key: string(state)}
+	maps.Copy(states, private.TimeState(trace.Time))
+	return p.revoking.journal.Record(ctx, states)
 }
 
 // reapplyRevocations removes from the data whatever the journal says is gone. It runs before the
@@ -204,7 +207,8 @@ func (p *parts) reapplyRevocations(ctx context.Context) error {
 		run     func() (int, error)
 	}{
 		{"claims", true, func() (int, error) { return p.reapplyErasures(ctx) }},
-		{"private events", p.events != nil, func() (int, error) { return p.privateEvents().ReapplyErasures(ctx) }},
+		{"private events", p.events != nil, func() (int, error) { return p.privateEvents().ReapplyRemovals(ctx) }},
+		{"erased times", true, func() (int, error) { return 0, p.erasedTimes().ReapplyTimes(ctx) }},
 		{"issuers", p.issuing.hosted != nil, func() (int, error) { return p.issuing.hosted.ReapplyRevocations(ctx) }},
 		{"event keys", p.events != nil, func() (int, error) { return p.events.ReapplyRevocations(ctx) }},
 		{"webhooks", p.feed != nil, func() (int, error) { return p.feed.ReapplyRevocations() }},
@@ -288,7 +292,7 @@ func (p *parts) keepRevocations(ctx context.Context) error {
 }
 
 // refreshRevocations copies entries between the processes of a node, applies a restore that comes to
-// light after the start, and corrects issuers' records once the log is open.
+// light after the start and the removals that peers return, and corrects issuers' records once the log is open.
 func (p *parts) refreshRevocations(ctx context.Context) error {
 	r := &p.revoking
 	if err := r.journal.Refresh(ctx); err != nil || p.sharing.follows() {
@@ -301,6 +305,13 @@ func (p *parts) refreshRevocations(ctx context.Context) error {
 	}
 	if r.journal.LastRestore() != r.applied {
 		if err := p.reapplyRevocations(ctx); err != nil {
+			return err
+		}
+	}
+	if events := p.privateEvents(); events != nil {
+		removed, err := events.Settle(ctx)
+		p.logReapplied("private events", removed)
+		if err != nil {
 			return err
 		}
 	}

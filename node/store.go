@@ -24,8 +24,8 @@ func (p *parts) openStore(context.Context) (view.Part, error) {
 		Log: log, Logger: p.logger.With("package", "store"), Now: p.now, FlushClaims: p.config.Store.MergeClaims,
 		QueueRequests: p.config.Store.QueueRequests,
 		Learned:       p.runtime.Learned, Erased: p.recordErasure, Relearning: p.relearning,
-		CheckLogs: p.checkOwner,
-		MayEnd:    p.issuing.mayEnd, Left: p.issuing.left, LoggedAt: p.keyFacts.Times.LoggedAt,
+		CheckLogs: p.checkOwner, UserErased: p.userErased,
+		MayEnd: p.issuing.mayEnd, Left: p.issuing.left, LoggedAt: p.keyFacts.Times.LoggedAt,
 		Unheard:    p.observers.excludes,
 		BelievedAt: p.keyFacts.Times.AtHome, Direct: &p.issuing,
 	}

@@ -205,6 +205,8 @@ type ErasureTrace struct {
 	SubjectKey uint64 `json:"subjectKey,omitempty,string"`
 	Domain     string `json:"domain,omitempty"`
 	Logged     int64  `json:"logged,omitempty"` // the time of its first log position, Unix milliseconds
+	// Time is empty if the event has none. It is kept apart, because erasing the user deletes it.
+	Time ErasedTime `json:"-"`
 }
 
 // erasing is an erasure on its way through the committer.
@@ -221,6 +223,7 @@ func (e *erasing) erase(t *transaction, record *envelope.Decoded) error {
 		e.trace = ErasureTrace{
 			Reason: e.trace.Reason, Event: s.eventMark(claim), Domain: claim.Host(), Logged: record.First.Ingested,
 			Subject: s.subjectMark(claim.Subject), SubjectKey: s.indexKeys.Subject(claim.Subject),
+			Time: s.publicErasedTime(claim, &ErasedError{At: s.options.Now(), Reason: e.trace.Reason}),
 		}
 	}
 	return t.erase(record, e.trace.Reason)

@@ -173,8 +173,8 @@ func (t *transaction) erasedEvent(record protocol.Record) *ErasedError {
 	return decodeTombstone(bucket.Get(t.store.eventMark(claim)))
 }
 
-// remember writes what has to outlast an erased claim: the mark of its event, and its part in who
-// owns the subject. seq and logged say when the claim arrived here, and when it was first logged.
+// remember writes what has to outlast an erased claim: the mark and the time of its event, and its part
+// in who owns the subject. seq and logged say when the claim arrived here, and when it was first logged.
 func (t *transaction) remember(record protocol.Record, erased *ErasedError, seq uint64, logged int64) error {
 	claim, is := record.(*protocol.Claim)
 	if !is {
@@ -182,6 +182,9 @@ func (t *transaction) remember(record protocol.Record, erased *ErasedError, seq 
 	}
 	s := t.store
 	if err := t.markErased(s.eventMark(claim), erased); err != nil {
+		return err
+	}
+	if err := t.keepErasedTime(s.publicErasedTime(claim, erased)); err != nil {
 		return err
 	}
 	return t.keepOwner(s.subjectMark(claim.Subject), s.indexKeys.Subject(claim.Subject),

@@ -136,6 +136,7 @@ func (s *Store) extend(
 	if got := treeAppend.Root(); got != root {
 		return &RootError{Origin: log.name, Size: size, Got: got, Want: root}
 	}
+	removals := s.removalsIn(log, start, entries)
 	return s.submit(ctx, &request{
 		mirror: true, weight: 1 + len(entries)/entriesPerClaim, bytes: int64(len(entries)) * logdb.EntryBytes,
 		work: func(t *transaction) (refused, failed error) {
@@ -151,6 +152,9 @@ func (s *Store) extend(
 				if err := bucket.Put(t.numberKey(start+uint64(i)), e); err != nil {
 					return nil, err
 				}
+			}
+			if err := t.queueRecovered(removals); err != nil {
+				return nil, err
 			}
 			if checkpoint != nil {
 				c.state.setCheckpoint(*checkpoint)

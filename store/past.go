@@ -52,7 +52,7 @@ type Past struct {
 
 	store      *Store
 	userErased time.Time
-	erased     map[privatedb.Event]time.Time // the private events
+	erased     map[privatedb.Event]time.Time // the private events, by their Short
 }
 
 // PastClaim is a claim with its type.
@@ -86,7 +86,7 @@ func (p *Past) erasedAt(e Event) time.Time {
 	if len(p.erased) == 0 {
 		return time.Time{}
 	}
-	return p.erased[privatedb.NewEvent(p.store.subjectMark(e.Subject), p.store.markOfEvent(e, ""))]
+	return p.erased[privatedb.NewEvent(p.store.subjectMark(e.Subject), p.store.markOfEvent(e, "")).Short()]
 }
 
 func (p *Past) wants(at time.Time) (wanted bool) {
@@ -102,6 +102,9 @@ func (s *Store) ReadPasts(ctx context.Context, pasts []*Past) error {
 		return nil
 	}
 	if err := s.viewPrivate(ctx, func(db privatedb.DB) error { return s.readPrivatePasts(db, pasts) }); err != nil {
+		return err
+	}
+	if err := s.readErasedTimes(ctx, pasts); err != nil {
 		return err
 	}
 	hasPublic := make(map[string]bool) // by domain; most shops have no public claim at all
@@ -137,12 +140,14 @@ func (s *Store) readPrivatePasts(db privatedb.DB, pasts []*Past) error {
 			if p.wants(state.Key.At.Time()) {
 				keys, readers = append(keys, state.Key), append(readers, p)
 			}
-		case state.Event == privatedb.NewEvent(subjects[i], userMarks[p.Domain]):
-			p.userErased = state.ErasedAt
+		case state.Event.Short() == privatedb.NewEvent(subjects[i], userMarks[p.Domain]).Short():
+			if state.ErasedAt.After(p.userErased) {
+				p.userErased = state.ErasedAt
+			}
 		case p.erased == nil:
-			p.erased = map[privatedb.Event]time.Time{state.Event: state.ErasedAt}
+			p.erased = map[privatedb.Event]time.Time{state.Event.Short(): state.ErasedAt}
 		default:
-			p.erased[state.Event] = state.ErasedAt
+			p.erased[state.Event.Short()] = state.ErasedAt
 		}
 	})
 	db.ExpectClaims(keys)

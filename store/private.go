@@ -42,6 +42,10 @@ type PrivateTrace struct {
 	At     time.Time // of the erasure
 	// Issuers is set for an erased user. It has the IDs whose claims about the user go with the trace.
 	Issuers []string
+	// Logged means that the erasure gets an entry in the local log.
+	Logged bool
+	// Time is kept with an erased event, unless it is empty.
+	Time ErasedTime
 }
 
 // privateReason is the reason of every erasure of a private claim.
@@ -95,6 +99,9 @@ func (s *Store) AppendPrivate(
 		}
 		if err := checkRun(t.tx, shelf, run); err != nil {
 			return err, nil
+		}
+		if err := t.logQueuedRemovals(); err != nil {
+			return nil, err
 		}
 		db, err := privatedb.Create(t.tx)
 		if err != nil {

@@ -5,13 +5,17 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
+	"mirnode/protocol"
 	"mirnode/store/internal/privatedb"
+	"mirnode/store/internal/removal"
 	"mirnode/store/kv"
 )
 
 // TracePrivate returns the traces of an issuer's private claims about a subject (unless that is ""),
-// and of those with these sigHashes. others has the sigHashes that no private claim has or had.
+// and of those with these sigHashes. others has the sigHashes that no private claim has or had. Each
+// trace is that of an event which is erased singly.
 func (s *Store) TracePrivate(
 	ctx context.Context, issuer, subject string, sigHashes [][32]byte,
 ) (traces []PrivateTrace, others [][32]byte, _ error) {
@@ -29,7 +33,7 @@ func (s *Store) TracePrivate(
 		})
 		for _, state := range states {
 			if state.Held() && state.Key.IndexKey == shelf {
-				traces = append(traces, s.tracePrivate(db, state))
+				traces = append(traces, s.traceSingly(db, state))
 			}
 		}
 		return nil
@@ -43,7 +47,23 @@ func (s *Store) TracePrivate(
 // issuer that erases the user.
 func (s *Store) TraceUser(issuers []string, domain, subject string) PrivateTrace {
 	event := privatedb.NewEvent(s.subjectMark(subject), s.userMark(domain))
-	return PrivateTrace{Event: event, At: s.options.Now(), Issuers: issuers}
+	return PrivateTrace{Event: event, At: s.options.Now(), Issuers: issuers, Logged: true}
+}
+
+// HeldByOthers reports whether private claims about a subject belong to any issuer besides these IDs.
+func (s *Store) HeldByOthers(ctx context.Context, issuers []string, subject string) (held bool, _ error) {
+	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
+		held = slices.ContainsFunc(db.About(s.subjectMark(strings.ToLower(subject))), func(state privatedb.State) bool {
+			return state.Held() && !s.belongsTo(state, issuers)
+		})
+		return nil
+	})
+	return held, err
+}
+
+// belongsTo reports whether a held event is on the shelf of one of the issuers.
+func (s *Store) belongsTo(state privatedb.State, issuers []string) bool {
+	return slices.ContainsFunc(issuers, func(issuer string) bool { return state.Key.IndexKey == s.privateShelf(issuer) })
 }
 
 // eraseUserClaims erases the claims that an erased user still has, and returns their number. A restored
@@ -53,8 +73,7 @@ func (s *Store) eraseUserClaims(db privatedb.DB, user PrivateTrace) (erased int,
 		return 0, nil
 	}
 	for _, state := range db.About(user.Event[:]) {
-		onShelf := func(issuer string) bool { return state.Key.IndexKey == s.privateShelf(issuer) }
-		if !state.Held() || !slices.ContainsFunc(user.Issuers, onShelf) {
+		if !state.Held() || !s.belongsTo(state, user.Issuers) {
 			continue
 		}
 		if claim, err := db.Claim(state.Key); err == nil && !claim.IngestedAt.After(user.At) {
@@ -69,12 +88,33 @@ func (s *Store) eraseUserClaims(db privatedb.DB, user PrivateTrace) (erased int,
 
 func (s *Store) userMark(domain string) []byte { return s.mark("erased user of %s", domain) }
 
-// tracePrivate returns the trace of an event that is held.
+// tracePrivate returns the trace of an event that is held, without an entry in the log or a time.
 func (s *Store) tracePrivate(db privatedb.DB, state privatedb.State) PrivateTrace {
 	trace := PrivateTrace{Event: state.Event, At: s.options.Now()}
 	if claim, err := db.Claim(state.Key); err == nil { // damage must not stand in the way of an erasure
 		trace.Domain = claim.Host()
 	}
+	return trace
+}
+
+// traceWithTime returns the trace of a held event that is erased at a time, with its [ErasedTime].
+func (s *Store) traceWithTime(db privatedb.DB, state privatedb.State, at time.Time) PrivateTrace {
+	trace := PrivateTrace{Event: state.Event, At: at}
+	held, err := db.Claim(state.Key)
+	if err != nil { // damage must not stand in the way of an erasure
+		return trace
+	}
+	trace.Domain = held.Host()
+	if claim, err := protocol.ParseClaim(held.Raw); err == nil {
+		trace.Time = s.erasedTime(claim, &ErasedError{Reason: privateReason, At: at})
+	}
+	return trace
+}
+
+// traceSingly returns the trace of a held event that is erased now, with its time and an entry in the log.
+func (s *Store) traceSingly(db privatedb.DB, state privatedb.State) PrivateTrace {
+	trace := s.traceWithTime(db, state, s.options.Now())
+	trace.Logged = true
 	return trace
 }
 
@@ -84,7 +124,7 @@ func (s *Store) TraceAnyPrivate(ctx context.Context, sigHash [32]byte) (trace Pr
 	missing := ErrNotFound
 	err := s.viewPrivate(ctx, func(db privatedb.DB) error {
 		if state := db.StateByID(sigHash); state.Held() {
-			trace, missing = s.tracePrivate(db, state), nil
+			trace, missing = s.traceSingly(db, state), nil
 		} else if state.Erased() {
 			missing = &ErasedError{Reason: privateReason, At: state.ErasedAt}
 		}
@@ -138,8 +178,8 @@ func (s *Store) PurgePrivate(
 }
 
 // ErasePrivate deletes private claims with their salts, so that their commitments can no longer be
-// opened here, and keeps their events from coming back even if they are not held. It logs nothing,
-// and returns how many claims it deleted. Errors are those of writing.
+// opened here, and keeps their events from coming back even if they are not held. It never waits for
+// the local log, and returns how many claims it deleted. Errors are those of writing.
 func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased int, _ error) {
 	for batch := range slices.Chunk(traces, MaxBatch) {
 		events := make([]privatedb.Event, len(batch))
@@ -155,22 +195,11 @@ func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased
 			db.Expect(events)
 			deleted = 0
 			for _, trace := range batch {
-				state := db.State(trace.Event)
-				// Only the erasure of a user has no domain, and a later one advances it.
-				if state.Erased() && (trace.Domain != "" || trace.At.UnixMilli() <= state.ErasedAt.UnixMilli()) {
-					continue
-				}
-				if t.changed = true; state.Held() {
-					deleted++
-				}
-				if err := db.Erase(state, trace.Domain, trace.At); err != nil {
-					return nil, err
-				}
-				others, err := s.eraseUserClaims(db, trace)
+				count, err := t.erasePrivate(db, trace)
 				if err != nil {
 					return nil, err
 				}
-				deleted += others
+				deleted += count
 			}
 			return nil, nil
 		}
@@ -180,4 +209,37 @@ func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased
 		erased += deleted
 	}
 	return erased, nil
+}
+
+// erasePrivate applies one trace, unless that has been done, and returns how many claims it has deleted.
+func (t *transaction) erasePrivate(db privatedb.DB, trace PrivateTrace) (deleted int, _ error) {
+	state := db.State(trace.Event)
+	// The erasure of a user has no domain, and a later one advances it.
+	if state.Erased() && (trace.Domain != "" || trace.At.UnixMilli() <= state.ErasedAt.UnixMilli()) {
+		return 0, nil
+	}
+	t.changed = true
+	if err := db.Erase(state, trace.Domain, trace.At); err != nil {
+		return 0, err
+	}
+	deleted, err := t.store.eraseUserClaims(db, trace)
+	if err != nil {
+		return 0, err
+	}
+	if state.Held() {
+		deleted++
+	}
+	if trace.Domain == "" {
+		err = t.dropErasedTimes(trace)
+	} else {
+		err = t.keepErasedTime(trace.Time)
+	}
+	if err != nil || !trace.Logged {
+		return deleted, err
+	}
+	action := removal.EraseEvent
+	if len(trace.Issuers) > 0 {
+		action = removal.EraseUser
+	}
+	return deleted, t.logRemoval(removal.New(action, trace.Event), trace.At)
 }

@@ -106,6 +106,8 @@ type Store struct {
 	lastIngested atomic.Int64
 	signed       *signedfile.File // the committer's after Open
 
+	removalsQueued atomic.Bool // false only if the queues of privateremovals.go are empty
+
 	identifying sync.Mutex // held while damaged records are identified
 	mending     struct {
 		sync.Mutex
@@ -196,6 +198,9 @@ func (s *Store) start(dir string) error {
 		return err
 	}
 	s.setEnd(end)
+	if err := s.noteQueuedRemovals(); err != nil {
+		return err
+	}
 	if s.options.Shared != nil && end.Seq <= index.MaxFiltered {
 		s.ids = new(index.Filter)
 	}
@@ -362,6 +367,9 @@ type Options struct {
 	// Erased is called after a claim was erased, with its record hash. Its error becomes
 	// that of the erasure, which stays. It may call the store. Nil: nothing is called.
 	Erased func(ctx context.Context, record [32]byte, trace ErasureTrace) error
+	// UserErased reports whether a request to erase the claim's subject covers the claim's time, so that
+	// its erasure needs no [ErasedTime]. It is called as MayEnd is. Nil: no request does.
+	UserErased func(*protocol.Claim) bool
 	// Relearning is called before entries that peers return are added to the local log. An error
 	// keeps them out. It may call the store. Nil: nothing is called.
 	Relearning func(ctx context.Context) error

@@ -25,7 +25,8 @@ import (
 //	run items  shelf, run, sequence (8)               → the hash in an assertion's ID; or the
 //	                                                    indexkey.Sort of each claim of one request
 //
-// This file writes and lists runs, and teamrunitems.go reads their items and undoes them.
+// This file writes and lists runs, teamrunitems.go has runs of assertions, and teamrunundo.go undoes
+// runs of events.
 
 // RunID identifies a run among those of its issuer.
 type RunID [16]byte

@@ -56,6 +56,10 @@ var (
 	SavedRulesBucket = []byte("saved rules")
 	// erased users: see erasedusers.go in package store.
 	ErasedUsersBucket = []byte("erased users")
+	// erased times: see erasedtimes.go in package store.
+	ErasedTimesBucket = []byte("erased times")
+	// private removals: see privateremovals.go in package store.
+	PrivateRemovalsBucket = []byte("private removals")
 
 	// teamBuckets have what only an issuer's team sees. Each value has a checksum, and a bucket's
 	// sequence is the number of its keys.
@@ -104,6 +108,7 @@ func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, nu
 // format is the history of log.db: docs/spec/storage.md says which release wrote each version.
 var format = dbfile.Format{First: 3, Steps: []dbfile.Step{
 	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims, addChecksums, sealOlder,
+	addRemovals,
 }}
 
 func createBuckets(tx kv.Tx) error {
@@ -141,6 +146,16 @@ func addFurtherCodes(tx kv.Tx) error { return missSkipped(tx, protocol.KindFurth
 // allowPackedClaims is the step to version 7 of log.db. It changes only the version, so that earlier
 // programs refuse the file instead of taking its packed claims for damage.
 func allowPackedClaims(kv.Tx) error { return nil }
+
+// addRemovals is the step to version 10 of log.db. It converts nothing, but earlier programs must refuse
+// the file, because they would miss the erasures that these buckets have.
+func addRemovals(tx kv.Tx) error {
+	if _, err := tx.CreateBucket(ErasedTimesBucket); err != nil {
+		return err
+	}
+	_, err := tx.CreateBucket(PrivateRemovalsBucket)
+	return err
+}
 
 // missSkipped makes the bodies of these kinds missing, for all entries that an earlier version has
 // processed without knowing the kinds.

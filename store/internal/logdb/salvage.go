@@ -22,7 +22,8 @@ import (
 
 // flatBuckets contain no further buckets, and each of their values can be checked.
 var flatBuckets = append(
-	[][]byte{RecordsBucket, CodesBucket, DeclarationsBucket, TombstonesBucket, sparesBucket}, teamBuckets...)
+	[][]byte{RecordsBucket, CodesBucket, DeclarationsBucket, TombstonesBucket, sparesBucket, ErasedTimesBucket},
+	teamBuckets...)
 
 // DamagedPages returns the damaged pages whose contents have a check of their own, and can be mended.
 // Any other damaged page, and a loop, is a *kv.CorruptError. A database has no pages.

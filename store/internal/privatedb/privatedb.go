@@ -12,7 +12,7 @@
 // the first three buckets. Only releases before 1.0 write the last.
 //
 // An erased user has an Event whose second half is a fixed mark of the domain. Its value is that of an
-// erased event without a domain.
+// erased event without a domain. If only the log has told of an erasure, its key may be an [Event.Short].
 //
 // A [DB] belongs to one transaction. The claims that it returns outlive the transaction.
 package privatedb
@@ -30,6 +30,7 @@ import (
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/removal"
 	"mirnode/store/kv"
 )
 
@@ -59,6 +60,19 @@ type Event [2 * markBytes]byte
 // NewEvent joins the two hashes.
 func NewEvent(subject, event []byte) Event {
 	return Event(slices.Concat(subject[:markBytes], event[:markBytes]))
+}
+
+const (
+	// SubjectBytes is the length of the part of an Event that stands for its subject.
+	SubjectBytes = markBytes
+	// ShortBytes is how much of an Event the log's entry about its erasure has.
+	ShortBytes = removal.NameBytes
+)
+
+// Short returns the event as the log names it: its first ShortBytes, followed by zeros.
+func (e Event) Short() Event {
+	clear(e[ShortBytes:])
+	return e
 }
 
 // DB is the buckets in one transaction.
@@ -312,6 +326,9 @@ func (db DB) Put(shelf uint64, event Event, r *envelope.Record, salt, encoded []
 		db.ids.Put(r.IDHash[:markBytes], event[:]),
 	)
 }
+
+// LastSeq returns the sequence of the claim that was stored last.
+func (db DB) LastSeq() uint64 { return firstSeq + db.claims.Sequence() }
 
 // minPacked is the least number of claims for which [DB.ExpectNew] fills pages.
 const minPacked = 100

@@ -269,6 +269,20 @@ func (q *Requests) ErasedSubject(domain, subject string, at time.Time) *store.Er
 	return nil
 }
 
+// NamesUser reports whether a request names the claim's subject, and was issued at or after the claim's
+// time. The request need not be in force here, since the notices of its home can arrive before that. It only
+// reads memory.
+func (q *Requests) NamesUser(claim *protocol.Claim) bool {
+	if q == nil {
+		return false
+	}
+	q.mu.RLock()
+	defer q.mu.RUnlock()
+	naming := q.domains[claim.Host()][protocol.ErasureTag(claim.Host(), claim.Subject)]
+	at := claim.Time().Truncate(time.Millisecond)
+	return slices.ContainsFunc(naming, func(r *request) bool { return !at.After(r.Issued) })
+}
+
 // Stored has the Worker erase a claim that was just stored, if a request covers it. That happens when
 // the request arrives after [Requests.Erased] was asked, and before the claim reaches the disk.
 func (q *Requests) Stored(claim *protocol.Claim) {

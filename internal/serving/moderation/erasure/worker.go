@@ -46,6 +46,9 @@ type Worker struct {
 	Requests *Requests
 	Eraser   Eraser // its Sign makes the notices for nodes that do not support requests
 	Traces   Traces
+	// ForgetTimes deletes the times that a subject's erased events have left, up to the time of a request.
+	// It may be nil.
+	ForgetTimes func(ctx context.Context, domain, subject string, issued time.Time) error
 	// Alert tells the domain's owner of a new request, which will be applied at due.
 	Alert func(r *protocol.ErasureRequest, due time.Time) error
 	// CaughtUp reports whether the node has had the chance to read its named peers' logs since it started.
@@ -263,6 +266,9 @@ func (w *Worker) apply(ctx context.Context, r *request, subject string) error {
 	err = s.eraseListed(ctx)
 	if err == nil && subject != "" {
 		err = s.eraseSubject(ctx, subject)
+	}
+	if err == nil && subject != "" && w.ForgetTimes != nil && !q.cancelled(r) {
+		err = w.ForgetTimes(ctx, r.Domain, subject, r.Issued)
 	}
 	// A person who has come back since keeps their new link, unless old claims were still here.
 	if err == nil && subject != "" && !s.remain && (!p.Settled || s.erased.Load() > 0) {

@@ -68,6 +68,16 @@ func (all entries) counts() map[Kind]int {
 	return counts
 }
 
+// endErasedTime reports whether any of the entries ends an [ErasedTime].
+func (all entries) endErasedTime() bool {
+	for key, e := range all {
+		if key.Kind == ErasedTime && e.State == Ended {
+			return true
+		}
+	}
+	return false
+}
+
 // horizonKey names the entry whose state is the stamp up to which a kind has been forgotten. It is
 // an entry so that all copies forget the same things, and none of them seems to be ahead.
 func horizonKey(kind Kind) Key { return own.Key("horizon", string(kind)) }

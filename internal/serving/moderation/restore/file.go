@@ -76,13 +76,14 @@ func (f *file) parse(text []byte) (found entries, torn bool) {
 
 func checksum(value []byte) string { return fmt.Sprintf("%08x", crc32.Checksum(value, castagnoli)) }
 
-// write adds the fresh entries, and returns when they are safe on disk. If it cannot append, or
-// most lines are outdated, it replaces the file atomically with all entries.
+// write adds the fresh entries, and returns when they are safe on disk. If it cannot append, if
+// most lines are outdated, or if a line has to go, it replaces the file atomically with all entries.
 func (f *file) write(fresh, all entries) error {
 	if f.unreadable != nil {
 		return f.unreadable
 	}
-	if f.appendable && f.lines <= 2*len(all)+spareLines && f.append(fresh) == nil {
+	mayAppend := f.appendable && f.lines <= 2*len(all)+spareLines && !fresh.endErasedTime()
+	if mayAppend && f.append(fresh) == nil {
 		return nil
 	}
 	err := os.MkdirAll(filepath.Dir(f.path), 0o700)

@@ -65,6 +65,12 @@ const (
 	// PrivateErasure is the erasure of a private event, with its domain and time in JSON. The hash is
 	// the Event of a store.PrivateTrace.
 	PrivateErasure Kind = "private-erasure"
+	// ErasedTime is the Row of a store.ErasedTime in base64, and the hash is its Event. Once it has
+	// ended, the file keeps none of its earlier lines.
+	ErasedTime Kind = "erased-time"
+	// Undo is the latest undo of a run of events, with its time in JSON. The hash is the Run of a
+	// store.UndoTrace.
+	Undo Kind = "undo"
 	// EventVisibility says whether an issuer has chosen private or public events for a domain.
 	EventVisibility Kind = "event-visibility"
 	// EventSecret is a domain's subject secret, sealed under the master key, and ErasedUser is the digest

@@ -32,6 +32,9 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 	if err != nil {
 		return nil, err
 	}
+	if err := e.Private.Ready(ctx); err != nil {
+		return nil, err
+	}
 	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(client))
 	if err != nil {
 		return nil, e.explainSilence(err, issuer, domain)

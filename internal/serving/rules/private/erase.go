@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"mirnode/internal/serving/moderation/restore"
@@ -15,6 +17,7 @@ type erasure struct {
 	Domain  string    `json:"domain"`
 	At      time.Time `json:"at"`
 	Issuers []string  `json:"issuers,omitempty"` // only for an erased user
+	Logged  bool      `json:"logged,omitempty"`
 }
 
 // EraseSubject erases an issuer's private events about a subject at once, and returns their number.
@@ -26,18 +29,35 @@ func (e *Events) EraseSubject(ctx context.Context, scope Scope) (erased int, _ e
 	if err != nil {
 		return 0, err
 	}
-	traces = append(traces, e.Store.TraceUser(e.idsOf(scope.Issuer), scope.Domain, scope.Subject))
-	if erased, err = e.erase(ctx, traces); err != nil || e.Forget == nil {
-		return erased, err
-	}
-	if public, err := e.Public(ctx, scope.Domain, scope.Subject); public || err != nil {
-		return erased, err
-	}
-	owner, err := e.Owner(ctx, scope.Subject)
+	shared, err := e.Store.HeldByOthers(ctx, e.idsOf(scope.Issuer), scope.Subject)
 	if err != nil {
+		return 0, err
+	}
+	traces = append(traces, e.Store.TraceUser(e.idsOf(scope.Issuer), scope.Domain, scope.Subject))
+	// A user's entry in the log names no issuer, so after a restore it would erase another issuer's events too.
+	for i := range traces {
+		isEvent := traces[i].Issuers == nil
+		traces[i].Logged = isEvent == shared
+	}
+	if erased, err = e.erase(ctx, traces); err != nil {
 		return erased, err
 	}
-	return erased, e.Forget(ctx, scope.Domain, scope.Subject, owner == scope.Domain)
+	return erased, e.forget(ctx, scope.Domain, scope.Subject)
+}
+
+// forget removes an erased subject's links and its rows in the access log, unless it has public claims.
+func (e *Events) forget(ctx context.Context, domain, subject string) error {
+	if e.Forget == nil {
+		return nil
+	}
+	if public, err := e.Public(ctx, domain, subject); public || err != nil {
+		return err
+	}
+	owner, err := e.Owner(ctx, subject)
+	if err != nil {
+		return err
+	}
+	return e.Forget(ctx, domain, subject, owner == domain)
 }
 
 // EraseClaims erases those of the claims that are private events of the issuer. It returns their
@@ -93,13 +113,22 @@ func (e *Events) EraseAny(ctx context.Context, sigHash [32]byte) error {
 
 // erase writes the journal first, so that the next start completes an erasure that a crash cut off.
 func (e *Events) erase(ctx context.Context, traces []store.PrivateTrace) (erased int, _ error) {
-	states := restore.States{}
-	for _, trace := range traces {
-		state, err := json.Marshal(erasure{trace.Domain, trace.At.UTC().Truncate(time.Millisecond), trace.Issuers})
+	// Of the traces without a domain, only those of users can cover a time.
+	users := slices.DeleteFunc(slices.Clone(traces), func(t store.PrivateTrace) bool { return t.Domain != "" })
+	states := e.endCoveredTimes(users)
+	for i, trace := range traces {
+		if slices.ContainsFunc(users, trace.Time.CoveredBy) {
+			traces[i].Time = store.ErasedTime{}
+		}
+		maps.Copy(states, TimeState(traces[i].Time))
+		at := trace.At.UTC().Truncate(time.Millisecond)
+		state, err := json.Marshal(erasure{trace.Domain, at, trace.Issuers, trace.Logged})
 		if err != nil {
 			return 0, err
 		}
-		states[restore.Key{Kind: restore.PrivateErasure, Hash: trace.Event}] = string(state)
+		if key := (restore.Key{Kind: restore.PrivateErasure, Hash: trace.Event}); !e.recordedAfter(key, at) {
+			states[key] = string(state)
+		}
 	}
 	if err := e.Revocations.Record(ctx, states); err != nil {
 		return 0, err
@@ -107,9 +136,9 @@ func (e *Events) erase(ctx context.Context, traces []store.PrivateTrace) (erased
 	return e.Store.ErasePrivate(context.WithoutCancel(ctx), traces)
 }
 
-// ReapplyErasures erases the events that the journal says are erased, and returns how many of them
+// reapplyErasures erases the events that the journal says are erased, and returns how many of them
 // the store still held.
-func (e *Events) ReapplyErasures(ctx context.Context) (erased int, _ error) {
+func (e *Events) reapplyErasures(ctx context.Context) (erased int, _ error) {
 	var traces []store.PrivateTrace
 	for key, state := range e.Revocations.All(restore.PrivateErasure) {
 		var recorded erasure
@@ -117,7 +146,7 @@ func (e *Events) ReapplyErasures(ctx context.Context) (erased int, _ error) {
 			return 0, err
 		}
 		traces = append(traces, store.PrivateTrace{
-			Event: key.Hash, Domain: recorded.Domain, At: recorded.At, Issuers: recorded.Issuers,
+			Event: key.Hash, Domain: recorded.Domain, At: recorded.At, Issuers: recorded.Issuers, Logged: recorded.Logged,
 		})
 	}
 	return e.Store.ErasePrivate(ctx, traces)

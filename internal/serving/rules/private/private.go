@@ -32,7 +32,7 @@ type Events struct {
 	Store *store.Store
 	// KeyHistory leaves events out of counts if they were logged after their key had ended.
 	KeyHistory *keyhistory.History
-	// Revocations records erasures, so that a restore cannot undo them.
+	// Revocations records erasures and undos, so that a restore brings no events back.
 	Revocations *restore.Journal
 	// Forget removes a subject from the access log and from the links of accounts.
 	Forget func(ctx context.Context, domain, subject string, owned bool) error

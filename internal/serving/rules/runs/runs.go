@@ -50,6 +50,7 @@ type Issuers interface {
 // Rules applies the rules at one node. It is safe for concurrent use.
 type Rules struct {
 	Store    Store
+	Events   Events
 	Hosted   Issuers
 	Accounts *accounts.Accounts // needed for an actor who has a session
 }

@@ -25,10 +25,14 @@ type Contents interface {
 	FileName(ctx context.Context, issuer string, artifact [32]byte) (string, error)
 }
 
-// Undoer undoes runs.
+// Undoer records that runs of assertions are undone.
 type Undoer interface {
 	NoteRunUndone(ctx context.Context, issuer string, seen *store.Run) (*store.Run, error)
-	UndoEventsRun(ctx context.Context, issuer string, id store.RunID) (_ *store.Run, removed int, _ error)
+}
+
+// Events undoes runs of events: a *private.Events.
+type Events interface {
+	UndoRun(ctx context.Context, issuer string, seen *store.Run) (_ *store.Run, removed int, _ error)
 }
 
 // Show returns a run with a page of its assertions.
@@ -116,7 +120,7 @@ func (r *Rules) follow(ctx context.Context, state store.AssertionState) (client.
 // a run of another kind counts as unknown.
 //
 // It removes the events of a run. Unlike erased events, they can be sent again. The journal of revocations
-// is not told, because it must keep its room for erasures, so a restore brings them back.
+// and the log remember the undo, so that a restore does not bring them back.
 //
 // The home cannot sign, so it only records that the assertions of a run have been revoked. While one is
 // still active, the error is a refusal of the kind Conflict.
@@ -155,7 +159,7 @@ func (r *Rules) undoEvents(ctx context.Context, actor *organisation.Actor, run *
 		}
 	}
 	// A large run may outlast its request, and must not stay half undone.
-	return r.Store.UndoEventsRun(context.WithoutCancel(ctx), actor.Issuer, run.ID)
+	return r.Events.UndoRun(context.WithoutCancel(ctx), actor.Issuer, run)
 }
 
 func (r *Rules) undoAssertions(ctx context.Context, issuer string, run *store.Run) (*store.Run, error) {
