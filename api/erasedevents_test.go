@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/internal/format/eventtraits"
 	"mirnode/internal/serving/services/events"
 	"mirnode/protocol"
 )
@@ -73,7 +74,8 @@ func TestErasureKnownByItsHashAlone(t *testing.T) {
 	must(t, err)
 	claimType, when, err := signer.Check(events.Event{User: "4711", Type: "transaction.completed", At: at})
 	must(t, err)
-	claim, err := signer.Sign(protocol.SubjectHMAC([]byte(secret), shop.domain, "4711"), claimType, when, 0)
+	claim, err := signer.Sign(protocol.SubjectHMAC([]byte(secret), shop.domain, "4711"), claimType, when,
+		eventtraits.Traits{}, 0)
 	must(t, err)
 	must(t, f.store.EraseMirrored(t.Context(), claim.RecordHash(), "the customer asked"))
 	answered(t, "another event", shop.post(t, "/events", event("4712", "transaction.completed", at)), 201)

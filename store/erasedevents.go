@@ -45,7 +45,7 @@ func (s *Store) markOfEvent(e Event, metadata string) []byte {
 		e.Domain, e.Subject, strings.ToLower(e.Type), e.At.Unix(), e.At.Nanosecond(), metadata)
 }
 
-// ErasedEvents returns, for each event, the erasure of a public claim that stated it, or nil.
+// ErasedEvents returns, for each event, the erasure of a public claim that stated it without metadata, or nil.
 func (s *Store) ErasedEvents(ctx context.Context, events []Event) ([]*ErasedError, error) {
 	return s.findMarks(ctx, len(events), func(i int) []byte { return s.markOfEvent(events[i], "") })
 }

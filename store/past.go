@@ -13,20 +13,21 @@ import (
 
 // This file finds out what is held about events before anybody signs them.
 
-// Event is what a claim without metadata says. Domain and Subject are in lower case.
+// Event is what a home's claim of an event says. Domain and Subject are in lower case.
 type Event struct {
 	Domain, Subject, Type string
 	At                    time.Time
+	Digest                string // of the shop's ID for the event (package eventtraits), or ""
 }
 
-// FindPrivate says for each event whether a private claim states exactly that, or did so and was
-// erased. The results have no receipts.
+// FindPrivate says for each event whether a private claim states it, or did so and was erased. The claim
+// has the event's digest, or has none and exactly the event's time. The results have no receipts.
 func (s *Store) FindPrivate(ctx context.Context, events []Event) ([]PrivateResult, error) {
 	results := make([]PrivateResult, len(events))
 	return results, s.viewPrivate(ctx, func(db privatedb.DB) error {
 		names := make([]privatedb.Event, len(events))
 		for i, e := range events {
-			names[i] = privatedb.NewEvent(s.subjectMark(e.Subject), s.markOfEvent(e, ""))
+			names[i] = s.privateName(e)
 		}
 		db.Expect(names)
 		for i, name := range names {
@@ -36,13 +37,15 @@ func (s *Store) FindPrivate(ctx context.Context, events []Event) ([]PrivateResul
 	})
 }
 
-// Past is what is held about a subject of a domain. The caller sets the first five fields.
+// Past is what is held about a subject of a domain. The caller sets the first six fields.
 type Past struct {
 	Domain, Subject string // in lower case
 	// After and Before bound the times of the claims to read, and Wanted chooses among those. It must
 	// neither wait nor call the store.
 	After, Before time.Time
 	Wanted        func(time.Time) bool
+	// Digests name public claims that are wanted whatever their times. [Store.FindPrivate] finds private ones.
+	Digests []string
 
 	// Claims are the wanted claims of the domain, the private ones first. Damaged ones are left out.
 	Claims []PastClaim
@@ -55,10 +58,11 @@ type Past struct {
 	erased     map[privatedb.Event]time.Time // the private events, by their Short
 }
 
-// PastClaim is a claim with its type.
+// PastClaim is a claim with its type and its metadata.
 type PastClaim struct {
 	HeldClaim
-	Type string
+	Type     string
+	Metadata []byte // in canonical form
 }
 
 // PastErasure is what is left of an erased event, so that it can be recognised at another precision.
@@ -69,13 +73,18 @@ type PastErasure struct {
 	Erasure *ErasedError
 }
 
-// Erasure returns the erasure of the user, if that was at or after an event's time, or else that of a
-// private claim which stated the event. Otherwise it returns nil.
-func (p *Past) Erasure(typ string, at time.Time) *ErasedError {
-	when := p.userErased
-	if when.IsZero() || at.Truncate(time.Millisecond).After(when) {
-		when = p.erasedAt(Event{Domain: p.Domain, Subject: p.Subject, Type: typ, At: at})
+// UserErasure returns the erasure of the user if that was at or after an event's time, and otherwise nil.
+func (p *Past) UserErasure(at time.Time) *ErasedError {
+	if p.userErased.IsZero() || at.Truncate(time.Millisecond).After(p.userErased) {
+		return nil
 	}
+	return &ErasedError{Reason: privateReason, At: p.userErased}
+}
+
+// Erasure returns the erasure of the private claim that [Store.FindPrivate] would have found for one of the
+// subject's events, or nil.
+func (p *Past) Erasure(e Event) *ErasedError {
+	when := p.erasedAt(e)
 	if when.IsZero() {
 		return nil
 	}
@@ -86,7 +95,7 @@ func (p *Past) erasedAt(e Event) time.Time {
 	if len(p.erased) == 0 {
 		return time.Time{}
 	}
-	return p.erased[privatedb.NewEvent(p.store.subjectMark(e.Subject), p.store.markOfEvent(e, "")).Short()]
+	return p.erased[p.store.privateName(e).Short()]
 }
 
 func (p *Past) wants(at time.Time) (wanted bool) {
@@ -153,7 +162,7 @@ func (s *Store) readPrivatePasts(db privatedb.DB, pasts []*Past) error {
 	db.ExpectClaims(keys)
 	for i, p := range readers {
 		if claim, err := db.Claim(keys[i]); err == nil && claim.Host() == p.Domain {
-			p.Claims = append(p.Claims, PastClaim{HeldClaim: s.heldPrivate(claim), Type: string(claim.Type)})
+			p.addClaim(s.heldPrivate(claim))
 		}
 	}
 	return nil
@@ -161,16 +170,25 @@ func (s *Store) readPrivatePasts(db privatedb.DB, pasts []*Past) error {
 
 func (s *Store) readPublicPast(ctx context.Context, p *Past) (err error) {
 	query := Query{Domain: p.Domain, Subject: p.Subject, After: p.After, Before: p.Before, Limit: MaxLimit}
+	digests := make(map[string]bool, len(p.Digests))
+	for _, digest := range p.Digests {
+		digests[digest] = true
+	}
+	if len(digests) > 0 {
+		query.After, query.Before = time.Time{}, time.Time{}
+	}
 	for more := true; more; more = err == nil && query.Cursor != "" {
 		query.Cursor, err = s.Visit(ctx, query, func(r *Record) {
-			if !p.Wanted(r.ClaimedAt) {
-				return
-			}
-			record := keep(r)
-			if claim, err := protocol.ParseClaim(record.Raw); err == nil {
-				p.Claims = append(p.Claims, PastClaim{HeldClaim: HeldClaim{Record: record}, Type: claim.Type})
+			if p.Wanted(r.ClaimedAt) || digests[string(eventtraits.FindDigest(r.Raw))] {
+				p.addClaim(HeldClaim{Record: keep(r)})
 			}
 		})
 	}
 	return err
+}
+
+func (p *Past) addClaim(held HeldClaim) {
+	if claim, err := protocol.ParseClaim(held.Raw); err == nil {
+		p.Claims = append(p.Claims, PastClaim{HeldClaim: held, Type: claim.Type, Metadata: claim.Metadata()})
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/format/eventtraits"
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/indexkey"
@@ -51,8 +52,22 @@ type PrivateTrace struct {
 // privateReason is the reason of every erasure of a private claim.
 const privateReason = "its issuer or this node's operator asked for that"
 
+// privateEvent returns the name under which a private claim is kept.
 func (s *Store) privateEvent(c *protocol.Claim) privatedb.Event {
-	return privatedb.NewEvent(s.subjectMark(c.Subject), s.eventMark(c))
+	traits, ok := eventtraits.Parse(c.Metadata())
+	if !ok {
+		return privatedb.NewEvent(s.subjectMark(c.Subject), s.eventMark(c))
+	}
+	return s.privateName(Event{Domain: c.Host(), Subject: c.Subject, Type: c.Type, At: c.Time(), Digest: traits.Digest})
+}
+
+// privateName marks an event by its digest, or by its time if it has none. The precision of that time does
+// not count, because equal instants are one event. The marks are a stored format.
+func (s *Store) privateName(e Event) privatedb.Event {
+	if e.Digest != "" {
+		return privatedb.NewEvent(s.subjectMark(e.Subject), s.mark("event digest %s", e.Digest))
+	}
+	return privatedb.NewEvent(s.subjectMark(e.Subject), s.markOfEvent(e, ""))
 }
 
 func (s *Store) privateEvents(claims []*protocol.Claim) []privatedb.Event {

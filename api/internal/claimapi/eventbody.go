@@ -41,9 +41,13 @@ const (
 	memberUser = "userExternalId"
 	memberType = "eventType"
 	memberAt   = "occurredAt"
+	memberID   = "eventExternalId"
 )
 
-var eventMembers = []string{memberUser, memberType, memberAt}
+var (
+	requiredMembers = []string{memberUser, memberType, memberAt}
+	eventMembers    = []string{memberUser, memberType, memberAt, memberID}
+)
 
 const eventHint = `send {"userExternalId":"4711","eventType":"transaction.completed",` +
 	`"occurredAt":"2026-12-18T15:30:00Z"}`
@@ -57,6 +61,8 @@ func memberOfEvent(e *events.Event, name string) *string {
 		return &e.Type
 	case memberAt:
 		return &e.At
+	case memberID:
+		return &e.ID
 	}
 	return nil
 }
@@ -174,6 +180,10 @@ func parseEvent(event *events.Event, document []byte) error {
 			return notText(m.Name.Text, m.Value.Kind())
 		}
 		*to = m.Value.Text()
+		if m.Name.Text == memberID && event.ID == "" {
+			return wire.BadRequest("send the event's ID, such as its order number, or leave the member out",
+				"%s is empty", memberID)
+		}
 	}
 	if at, err := time.Parse(time.RFC3339, event.At); err == nil && eventlist.IsInSeconds(at) {
 		return wire.BadRequest("multiply the Unix time by 1000; in JavaScript: new Date(seconds * 1000)",
@@ -210,7 +220,7 @@ func notText(name string, kind strictjson.Kind) error {
 
 // complete returns the error for a member that is missing.
 func complete(event *events.Event) error {
-	for _, name := range eventMembers {
+	for _, name := range requiredMembers {
 		if *memberOfEvent(event, name) == "" {
 			return missingEventMember(name)
 		}

@@ -64,6 +64,9 @@ func (a *API) answerEvents(
 	if err != nil {
 		return err
 	}
+	for i := range rows {
+		rows[i].MayBeMinute = rows[i].MayBeMinute || query.minutes
+	}
 	request := partner.Request{
 		Rows: rows, List: form != oneEvent, Receipts: query.receipts,
 		Charge: func(fresh int) error { return a.chargeRows(c, fresh, len(rows)-fresh) },

@@ -13,15 +13,18 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/eventlist"
+	"mirnode/internal/format/eventtraits"
 	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/services/events"
 )
 
-// eventQuery is the query of a request with events.
+// eventQuery is the query of a request with events, and what its header says about their times.
 type eventQuery struct {
 	receipts bool
+	minutes  bool
 	table    eventlist.Options
 	forTable string // a parameter that only a table can have; "" if there is none
 }
@@ -67,6 +70,14 @@ func readEventQuery(c *gin.Context) (*eventQuery, error) {
 				"columns has an entry without a name")
 		}
 		q.table.Columns[role] = name
+	}
+	switch c.GetHeader(client.PrecisionHeader) {
+	case "":
+	case eventtraits.Minute:
+		q.minutes = true
+	default:
+		return nil, wire.BadRequest("leave the header out unless your times lack seconds",
+			"the header %s can only be %s", client.PrecisionHeader, eventtraits.Minute)
 	}
 	q.receipts, err = wire.BoolParameter(values, "receipts", true)
 	return q, err
@@ -123,8 +134,10 @@ func readTable(body []byte, options eventlist.Options) ([]partner.Row, error) {
 		case row.Fault != nil:
 			rows = append(rows, partner.Row{Err: tableProblem(row.Fault)})
 		default:
-			rows = append(rows, partner.Row{Event: events.Event{User: row.Event.User, Type: row.Event.Type,
-				At: row.Event.Time}})
+			e := &row.Event
+			rows = append(rows, partner.Row{
+				Event: events.Event{User: e.User, Type: e.Type, At: e.Time, ID: e.ID}, MayBeMinute: e.IsMinute,
+			})
 		}
 	}
 	if f, is := errors.AsType[*eventlist.Fault](err); is {

@@ -17,8 +17,8 @@ func Reads(method string) bool {
 
 var (
 	allowHeaders = []string{
-		"Accept, Cache-Control, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Mir-Run, " +
-			"Mir-Run-Source, X-Api-Key",
+		"Accept, Cache-Control, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Mir-Precision, " +
+			"Mir-Run, Mir-Run-Source, X-Api-Key",
 	}
 	maxAge = []string{"86400"}
 )

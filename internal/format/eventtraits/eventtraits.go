@@ -5,12 +5,16 @@
 // Either member may be missing, and a claim without both has no metadata. That is a stored format.
 package eventtraits
 
-import "encoding/json"
+import (
+	"bytes"
+	"encoding/json"
+)
 
 // DigestLength is the number of hex digits in a digest.
 const DigestLength = 32
 
-const minute = "minute"
+// Minute is the only precision that a claim or a request can name.
+const Minute = "minute"
 
 // Traits are what an event's claim says besides its subject, type and time.
 type Traits struct {
@@ -32,7 +36,7 @@ func (t Traits) Metadata() []byte {
 	}
 	m := members{Digest: t.Digest}
 	if t.IsMinute {
-		m.Precision = minute
+		m.Precision = Minute
 	}
 	metadata, _ := json.Marshal(m) // strings always encode
 	return metadata
@@ -46,9 +50,18 @@ func Parse(metadata []byte) (_ Traits, ok bool) {
 	}
 	var m members
 	_ = json.Unmarshal(metadata, &m) // the comparison below finds any fault
-	t := Traits{Digest: m.Digest, IsMinute: m.Precision == minute}
+	t := Traits{Digest: m.Digest, IsMinute: m.Precision == Minute}
 	if (t.Digest != "" && len(t.Digest) != DigestLength) || string(t.Metadata()) != string(metadata) {
 		return Traits{}, false
 	}
 	return t, true
+}
+
+// FindDigest returns the digest in a claim as its home wrote it, or nil. It does not parse the claim, so use
+// it only to choose among many claims, and let [Parse] decide.
+func FindDigest(claim []byte) []byte {
+	if _, rest, _ := bytes.Cut(claim, []byte(`"eventDigest":"`)); len(rest) > DigestLength {
+		return rest[:DigestLength]
+	}
+	return nil
 }

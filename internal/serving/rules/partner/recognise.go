@@ -1,24 +1,23 @@
 package partner
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/eventtraits"
 	"mirnode/internal/serving/rules/intake"
 	"mirnode/internal/serving/services/events"
 	"mirnode/store"
 	"mirnode/translog"
 )
 
-// An event is a user, a type and a time. This file decides whether the node has an event or has erased it,
-// before anything is signed. So it does not matter which key signed the event, for which of the issuer's
-// domains, into which log, or whether in private.
+// An event is a user, a type and a time, and may have the shop's own ID. This file finds out whether the node
+// has an event or has erased it, before anything is signed. So it does not matter which key signed the event,
+// for which of the issuer's domains, into which log, or whether in private.
 
 // Claims knows what is held about events: a *store.Store.
 type Claims interface {
@@ -32,220 +31,272 @@ type Claims interface {
 
 // user is one user of a request.
 type user struct {
-	subjects []events.Subject // at the present domain, and then at the earlier ones
-	open     []*row           // the rows that are no exact repeats, sorted by time
-	pasts    []*store.Past    // one for each subject
+	subjects   []events.Subject // at the present domain, and then at the earlier ones
+	open       []*row           // the rows that findExact has not answered
+	pasts      []*store.Past    // one for each subject
+	candidates []*candidate     // the events that the open rows may repeat
 }
 
 // row is a valid event of a request.
 type row struct {
+	stamp
 	item      *intake.Item
-	index     int // in the request
 	user      *user
-	claimType string // at the present domain
-	at        time.Time
-	// inKnownMinute means that a known event would be the same if one of the two had not lost its seconds.
-	inKnownMinute bool
+	claimType string   // at the present domain
+	kind      string   // see kindOf
+	digests   []string // of the shop's ID, one for each of the user's subjects; nil without an ID
+	follows   *row     // an earlier row of the request for the same event, or nil
 }
 
-var errLostSeconds = refusal.New(refusal.Unprocessable,
-	"a spreadsheet may drop the seconds when it saves a file, so export the list again, or export only later "+
-		"orders. If a list without seconds has been stored, even in part, undo that one first",
-	"the list repeats known events with times of another precision, so they would count twice: either these "+
-		"times or the earlier ones have no seconds")
-
 // recognise answers the rows whose events are known or erased, and returns the others in their order. The
-// caller holds the users' locks. The errors are errLostSeconds, and those of the store.
-func (e *Events) recognise(ctx context.Context, rows []*row) (fresh []*row, _ error) {
-	hasSeconds := slices.ContainsFunc(rows, func(r *row) bool { return !r.at.Equal(r.at.Truncate(time.Minute)) })
-	open, err := e.findExact(ctx, rows)
+// caller holds the users' locks. The errors are those of the store.
+func (s *Sender) recognise(ctx context.Context, rows []*row) (fresh []*row, _ error) {
+	open, users, err := s.findExact(ctx, rows)
 	if err != nil {
 		return nil, err
 	}
-	if open, err = e.findSame(ctx, open); err != nil {
+	if err := s.readPasts(ctx, users); err != nil {
 		return nil, err
 	}
-	if open, err = e.findErased(ctx, open); err != nil {
+	if err := s.findMarks(ctx, open); err != nil {
 		return nil, err
 	}
-	inKnownMinutes := 0
-	for _, r := range open {
-		if first := r.firstOfRequest(); first != nil {
-			r.item.Repeats = first.item
-			continue
-		}
-		fresh = append(fresh, r)
-		if r.inKnownMinute {
-			inKnownMinutes++
-		}
+	for _, u := range users {
+		match(u.open, u.candidates)
 	}
-	// In a list with seconds, a few rows can share the minute of an event that happened on the dot.
-	if inKnownMinutes >= 2 && (!hasSeconds || 2*inKnownMinutes > len(fresh)) {
-		return nil, errLostSeconds
+	if err := s.findErased(ctx, users); err != nil {
+		return nil, err
+	}
+	for _, r := range unanswered(open) {
+		if r.follows != nil {
+			r.follow()
+		} else {
+			fresh = append(fresh, r)
+		}
 	}
 	return fresh, nil
 }
 
-// findExact answers the rows that repeat a private event of the present domain exactly, which is all that
-// most rows of a nightly export need. Like the other steps, it returns the rows without an answer.
-func (e *Events) findExact(ctx context.Context, rows []*row) ([]*row, error) {
-	sought := make([]store.Event, len(rows))
-	for i, r := range rows {
-		sought[i] = r.eventAt(r.user.subjects[0])
-	}
-	results, err := e.Claims.FindPrivate(ctx, sought)
-	if err != nil {
-		return nil, err
-	}
-	for i, r := range rows {
-		if results[i].Duplicate {
-			r.know(&results[i].HeldClaim)
-		} else if _, erased := errors.AsType[*store.ErasedError](results[i].Err); !erased {
-			r.item.Err = results[i].Err
+// findExact answers the rows that have the ID of a private event, or that repeat one of the present domain
+// exactly. That is all that most rows of a nightly export need. It returns the other rows and their users.
+func (s *Sender) findExact(ctx context.Context, rows []*row) (open []*row, users []*user, _ error) {
+	sought, seekers := make([]store.Event, 0, len(rows)), make([]*row, 0, len(rows))
+	for _, r := range rows {
+		for i := range max(1, len(r.digests)) {
+			sought, seekers = append(sought, r.eventAt(i)), append(seekers, r)
 		}
 	}
-	return unanswered(rows), nil
-}
-
-// findSame reads the past of each user once, and answers the rows whose events it has.
-func (e *Events) findSame(ctx context.Context, rows []*row) ([]*row, error) {
-	var users []*user
-	for _, r := range rows {
+	results, err := s.events.Claims.FindPrivate(ctx, sought)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i, r := range seekers {
+		switch result := &results[i]; {
+		case result.Duplicate:
+			c := newCandidate(r.kind, stamp{at: result.ClaimedAt}, sought[i].Digest)
+			c.claim, c.taken = &result.HeldClaim, true
+			r.user.candidates = append(r.user.candidates, c)
+			r.answer(c)
+		case !isErasure(result.Err) && !r.isAnswered():
+			r.item.Err = result.Err
+		}
+	}
+	open = unanswered(rows)
+	for _, r := range open {
 		if r.user.open == nil {
 			users = append(users, r.user)
 		}
 		r.user.open = append(r.user.open, r)
 	}
+	return open, users, nil
+}
+
+// readPasts reads the past of each user once, and makes candidates of its stored and erased events.
+func (s *Sender) readPasts(ctx context.Context, users []*user) error {
 	var pasts []*store.Past
 	for _, u := range users {
 		pasts = append(pasts, u.preparePasts()...)
 	}
-	if err := e.Claims.ReadPasts(ctx, pasts); err != nil {
-		return nil, err
+	if err := s.events.Claims.ReadPasts(ctx, pasts); err != nil {
+		return err
 	}
 	for _, u := range users {
 		for _, past := range u.pasts {
 			for i := range past.Claims {
-				u.compare(&past.Claims[i])
+				u.candidates = append(u.candidates, s.storedCandidate(&past.Claims[i]))
 			}
 		}
-	}
-	return unanswered(rows), nil
-}
-
-// preparePasts sorts the open rows, and asks for the claims whose times can matter to them.
-func (u *user) preparePasts() []*store.Past {
-	slices.SortStableFunc(u.open, func(a, b *row) int { return a.at.Compare(b.at) })
-	wanted := func(at time.Time) bool {
-		return slices.ContainsFunc(u.within(time.Minute, at), func(r *row) bool {
-			return sameTime(r.at, at) || differInSeconds(r.at, at)
-		})
-	}
-	after, before := u.open[0].at.Add(-time.Minute), u.open[len(u.open)-1].at.Add(time.Minute)
-	for _, s := range u.subjects {
-		past := &store.Past{Domain: s.Domain, Subject: s.Hash, After: after, Before: before, Wanted: wanted}
-		u.pasts = append(u.pasts, past)
-	}
-	return u.pasts
-}
-
-// within returns the open rows that are less than a duration away from a time.
-func (u *user) within(d time.Duration, at time.Time) []*row {
-	after, before := at.Add(-d), at.Add(d)
-	from := sort.Search(len(u.open), func(i int) bool { return u.open[i].at.After(after) })
-	until := sort.Search(len(u.open), func(i int) bool { return !u.open[i].at.Before(before) })
-	return u.open[from:until]
-}
-
-// compare answers the rows that a stored claim states. Of several such claims, a row gets the first that
-// has exactly its time, or else the first.
-func (u *user) compare(claim *store.PastClaim) {
-	for _, r := range u.within(time.Minute, claim.ClaimedAt) {
-		switch {
-		case !sameType(r.claimType, claim.Type):
-		case !sameTime(r.at, claim.ClaimedAt):
-			r.inKnownMinute = r.inKnownMinute || differInSeconds(r.at, claim.ClaimedAt)
-		case !r.item.Duplicate, r.at.Equal(claim.ClaimedAt) && !r.at.Equal(r.item.Record.ClaimedAt):
-			r.know(&claim.HeldClaim)
-		}
-	}
-}
-
-// findErased refuses the rows whose user has been erased since, or whose event has been erased.
-func (e *Events) findErased(ctx context.Context, rows []*row) ([]*row, error) {
-	var sought []store.Event
-	for _, r := range rows {
-		for _, subject := range r.user.subjects {
-			sought = append(sought, r.eventAt(subject))
-		}
-	}
-	marks, err := e.Claims.ErasedEvents(ctx, sought)
-	if err != nil {
-		return nil, err
-	}
-	next := 0
-	for _, r := range rows {
-		for _, past := range r.user.pasts {
-			requested := e.Intake.Requests.ErasedSubject(past.Domain, past.Subject, r.at)
-			erased := cmp.Or(requested, marks[next], past.Erasure(sought[next].Type, r.at))
-			if erased != nil && r.item.Err == nil {
-				r.item.Err = erased
+		for _, past := range u.pasts {
+			for _, erased := range past.Erased {
+				c := newCandidate(erased.Type, stampOf(erased.At, erased.Traits.IsMinute), erased.Traits.Digest)
+				c.erased = erased.Erasure
+				u.candidates = append(u.candidates, c)
 			}
-			next++
-		}
-	}
-	return unanswered(rows), nil
-}
-
-// firstOfRequest returns an earlier row that is going to store the same event, or nil.
-func (r *row) firstOfRequest() *row {
-	for _, other := range r.user.within(time.Second, r.at) {
-		stores := other.index < r.index && !other.isAnswered() && other.item.Repeats == nil
-		if stores && sameTime(other.at, r.at) && sameType(other.claimType, r.claimType) {
-			return other
 		}
 	}
 	return nil
 }
 
-// eventAt returns the row's event as it would have been signed for one of the user's subjects.
-func (r *row) eventAt(subject events.Subject) store.Event {
+// preparePasts asks for the claims that an open row may repeat, by its time or by its ID.
+func (u *user) preparePasts() []*store.Past {
+	stamps := make([]stamp, len(u.open))
+	var digests []string
+	for i, r := range u.open {
+		stamps[i], digests = r.stamp, append(digests, r.digests...)
+	}
+	slices.SortFunc(stamps, func(a, b stamp) int { return a.at.Compare(b.at) })
+	var times timeline[stamp]
+	for _, s := range stamps {
+		times.add(s)
+	}
+	wanted := func(at time.Time) bool { return times.has(stampOf(at, true), near) }
+	after, before := stamps[0].at.Add(-time.Minute), stamps[len(stamps)-1].at.Add(time.Minute)
+	for _, s := range u.subjects {
+		u.pasts = append(u.pasts, &store.Past{
+			Domain: s.Domain, Subject: s.Hash, After: after, Before: before, Wanted: wanted, Digests: digests,
+		})
+	}
+	return u.pasts
+}
+
+func (s *Sender) storedCandidate(claim *store.PastClaim) *candidate {
+	traits, hasOnlyTraits := eventtraits.Parse(claim.Metadata)
+	logged := claim.IngestedAt
+	if len(claim.Positions) > 0 { // a peer may have returned the claim after a restore
+		logged = claim.Positions[0].IngestedAt
+	}
+	isMinute := traits.IsMinute || s.signer.PredatesTraits(logged)
+	c := newCandidate(claim.Type, stampOf(claim.ClaimedAt, isMinute), traits.Digest)
+	if !hasOnlyTraits {
+		c.metadata = string(claim.Metadata)
+	}
+	c.claim = &claim.HeldClaim
+	return c
+}
+
+// findMarks adds candidates for the erased events of which only a mark is left. A mark can only be tested
+// against a row's exact time or its ID. They come last, so a stored event or an erased time decides first.
+func (s *Sender) findMarks(ctx context.Context, rows []*row) error {
+	sought := make([]store.Event, 0, len(rows))
+	for _, r := range rows {
+		for i := range r.user.subjects {
+			sought = append(sought, r.eventAt(i))
+		}
+	}
+	public, err := s.events.Claims.ErasedEvents(ctx, sought)
+	if err != nil {
+		return err
+	}
+	next := 0
+	for _, r := range rows {
+		for _, past := range r.user.pasts {
+			event := sought[next]
+			if event.Digest != "" {
+				r.addMark(past.Erasure(event), event.Digest)
+				event.Digest = ""
+			}
+			r.addMark(past.Erasure(event), "")
+			r.addMark(public[next], "")
+			next++
+		}
+	}
+	return nil
+}
+
+func (r *row) addMark(erased *store.ErasedError, digest string) {
+	if erased != nil {
+		c := newCandidate(r.kind, stampOf(r.at, false), digest)
+		c.erased = erased
+		r.user.candidates = append(r.user.candidates, c)
+	}
+}
+
+// findErased refuses the unanswered rows whose user has been erased since.
+func (s *Sender) findErased(_ context.Context, users []*user) error {
+	for _, u := range users {
+		for _, r := range u.open {
+			for _, past := range u.pasts {
+				r.refuse(s.events.Intake.Requests.ErasedSubject(past.Domain, past.Subject, r.at))
+				r.refuse(past.UserErasure(r.at))
+			}
+		}
+	}
+	return nil
+}
+
+// refuse answers a row with an erasure, unless that is nil, or the row has an answer or follows another.
+func (r *row) refuse(erased *store.ErasedError) {
+	if erased != nil && !r.isAnswered() && r.follows == nil {
+		r.item.Err = erased
+	}
+}
+
+// answer gives a row the answer of the event that it repeats, unless it has one.
+func (r *row) answer(c *candidate) {
+	switch {
+	case r.isAnswered():
+	case c.erased != nil:
+		r.item.Err = c.erased
+	default:
+		if r.item.Err = r.conflictWith(c.at); r.item.Err == nil {
+			r.item.Record, r.item.Salt, r.item.Duplicate = c.claim.Record, c.claim.Salt, true
+		}
+	}
+}
+
+// follow gives a row the answer that the earlier row for its event has, or is going to get.
+func (r *row) follow() {
+	first, stored := r.follows.item, r.follows.at
+	if first.Duplicate {
+		stored = first.Record.ClaimedAt
+	}
+	if first.Err == nil {
+		r.item.Err = r.conflictWith(stored)
+	}
+	if r.item.Err == nil {
+		r.item.Repeats = first
+	}
+}
+
+// conflictWith returns an error if the row's time is too far from that of its event. That happens only if the
+// two have the same ID. To keep the first silently would drop a second partial refund.
+func (r *row) conflictWith(stored time.Time) error {
+	if r.at.Sub(stored).Abs() < time.Minute {
+		return nil
+	}
+	return refusal.New(refusal.Conflict,
+		"if this is another event, such as a second refund, give it an ID of its own. If it is the same event, "+
+			"it already counts, but check the time and its time zone",
+		"an event with this user, type and eventExternalId is already known, and its time is %s",
+		stored.Format(time.RFC3339Nano))
+}
+
+// eventAt returns the row's event as it would have been signed for the user's subject at that index.
+func (r *row) eventAt(i int) store.Event {
+	subject := r.user.subjects[i]
 	event := store.Event{Domain: subject.Domain, Subject: subject.Hash, Type: r.claimType, At: r.at}
 	if _, name, isOwn := strings.Cut(r.claimType, ":"); isOwn {
 		event.Type = subject.Domain + ":" + name
 	}
+	if r.digests != nil {
+		event.Digest = r.digests[i]
+	}
 	return event
 }
 
-func (r *row) know(claim *store.HeldClaim) {
-	r.item.Record, r.item.Salt, r.item.Duplicate = claim.Record, claim.Salt, true
+// digest returns the digest of the row's ID at the present domain, or "".
+func (r *row) digest() string {
+	if r.digests == nil {
+		return ""
+	}
+	return r.digests[0]
 }
 
 func (r *row) isAnswered() bool { return r.item.Duplicate || r.item.Err != nil }
 
 func unanswered(rows []*row) []*row { return slices.DeleteFunc(rows, (*row).isAnswered) }
 
-// sameType compares a domain's own types after their colons, because they begin with the domain.
-func sameType(a, b string) bool {
-	name := func(claimType string) string { return claimType[max(0, strings.IndexByte(claimType, ':')):] }
-	return strings.EqualFold(name(a), name(b))
-}
-
-// sameTime reports whether two times differ by less than the unit of the coarser one. One of them may then
-// be the other, cut or rounded. Cutting all times to seconds would merge real events instead.
-func sameTime(a, b time.Time) bool { return a.Sub(b).Abs() < max(unitOf(a), unitOf(b)) }
-
-func unitOf(t time.Time) time.Duration {
-	switch fraction := time.Duration(t.Nanosecond()); {
-	case fraction == 0:
-		return time.Second
-	case fraction%time.Millisecond == 0:
-		return time.Millisecond
-	}
-	return time.Nanosecond
-}
-
-// differInSeconds reports whether exactly one of two times is the start of the other's minute.
-func differInSeconds(a, b time.Time) bool {
-	return !a.Equal(b) && (a.Equal(b.Truncate(time.Minute)) || b.Equal(a.Truncate(time.Minute)))
+func isErasure(err error) bool {
+	_, is := errors.AsType[*store.ErasedError](err)
+	return is
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"time"
 
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/eventtraits"
 	"mirnode/internal/serving/rules/intake"
 	"mirnode/internal/serving/rules/runs"
 	"mirnode/internal/serving/services/events"
@@ -60,6 +62,8 @@ func (s *Sender) KeepsPrivate() bool { return s.from.Private }
 type Row struct {
 	Event events.Event
 	Err   error
+	// MayBeMinute means that the sender's times lack seconds, so that a whole minute stands for its minute.
+	MayBeMinute bool
 }
 
 // Request is what a partner sends at once.
@@ -85,7 +89,7 @@ func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 		return nil, err
 	}
 	defer release()
-	fresh, err := s.events.recognise(ctx, rows)
+	fresh, err := s.recognise(ctx, rows)
 	if err == nil && r.List {
 		err = r.Charge(len(fresh))
 	}
@@ -96,7 +100,8 @@ func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 		return nil, err
 	}
 	for _, row := range fresh {
-		row.item.Claim, row.item.Err = s.signer.Sign(row.user.subjects[0].Hash, row.claimType, row.at, s.key)
+		traits := eventtraits.Traits{Digest: row.digest(), IsMinute: row.unit == time.Minute}
+		row.item.Claim, row.item.Err = s.signer.Sign(row.user.subjects[0].Hash, row.claimType, row.at, traits, s.key)
 	}
 	s.accept(ctx, r, items)
 	for i := range items {
@@ -108,8 +113,10 @@ func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 // read returns the rows that are valid events, with their users. The other rows get their answer.
 func (s *Sender) read(sent []Row, items []intake.Item) (rows []*row, users []*user) {
 	byID := make(map[string]*user)
+	digester := s.secrets.EventDigester()
+	times := make([]time.Time, 0, len(sent))
 	for i, r := range sent {
-		next := &row{item: &items[i], index: i}
+		next := &row{item: &items[i]}
 		if next.item.Err = r.Err; r.Err == nil {
 			next.claimType, next.at, next.item.Err = s.signer.Check(r.Event)
 		}
@@ -121,7 +128,14 @@ func (s *Sender) read(sent []Row, items []intake.Item) (rows []*row, users []*us
 			next.user.subjects, _ = s.secrets.Subjects(r.Event.User) // the ID has been checked
 			byID[r.Event.User], users = next.user, append(users, next.user)
 		}
-		rows = append(rows, next)
+		next.stamp, next.kind = stampOf(next.at, r.MayBeMinute), kindOf(next.claimType)
+		next.digests = digester.Digests(r.Event.User, next.kind, r.Event.ID)
+		rows, times = append(rows, next), append(times, next.at)
+	}
+	if eventtraits.ShowMinutes(times) {
+		for _, r := range rows {
+			r.stamp = stampOf(r.at, true)
+		}
 	}
 	return rows, users
 }

@@ -24,6 +24,8 @@ const (
 type document struct {
 	Version int                `json:"version"`
 	Domains map[string]*stored `json:"domains"`
+	// TraitsSince is when a program that marks the times without seconds first wrote the document.
+	TraitsSince time.Time `json:"traitsSince,omitzero"`
 }
 
 // stored is what the node keeps for one domain of an issuer.

@@ -284,9 +284,12 @@ func (s *Service) change(ctx context.Context, at place, edit func(*stored) error
 	s.mu.RLock()
 	fresh := &document{Version: documentVersion, Domains: map[string]*stored{}}
 	if d := s.documents[at.issuer]; d != nil {
-		fresh.Domains = maps.Clone(d.Domains)
+		fresh.Domains, fresh.TraitsSince = maps.Clone(d.Domains), d.TraitsSince
 	}
 	s.mu.RUnlock()
+	if fresh.TraitsSince.IsZero() {
+		fresh.TraitsSince = s.options.Now().UTC().Truncate(time.Millisecond) // as the log's times are
+	}
 	kept := cmp.Or(fresh.Domains[at.domain], &stored{}).clone()
 	if err := edit(kept); err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/eventtraits"
 	"mirnode/internal/serving/services/events"
 	"mirnode/protocol"
 )
@@ -52,7 +53,7 @@ func sign(t *testing.T, s *events.Service) *protocol.Claim {
 		t.Fatal(err)
 	}
 	subjects, _ := secrets.Subjects(event.User) // Check has accepted the ID
-	claim, err := signer.Sign(subjects[0].Hash, claimType, at, len(signer.Keys)-1)
+	claim, err := signer.Sign(subjects[0].Hash, claimType, at, eventtraits.Traits{}, len(signer.Keys)-1)
 	if err != nil {
 		t.Fatal(err)
 	}

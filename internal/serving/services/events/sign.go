@@ -11,11 +11,16 @@ import (
 	"mirnode/internal/base/nearest"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/userid"
+	"mirnode/internal/format/eventtraits"
 	"mirnode/protocol"
 )
 
-// maxUser bounds a user's ID, in bytes.
-const maxUser = 512
+const (
+	// maxUser bounds a user's ID, in bytes.
+	maxUser = 512
+	// maxEventID bounds an event's ID, in bytes.
+	maxEventID = 256
+)
 
 // Event is something that happened to a user of a domain. Errors never contain its values: a user's ID
 // may be in the wrong member.
@@ -23,6 +28,7 @@ type Event struct {
 	User string // the domain's own ID of the user; it is neither stored nor logged
 	Type string // a core type, also without "mir.", or one of the domain's own: shop.example:review.submitted
 	At   string // when it happened, with the time zone (RFC 3339)
+	ID   string // the domain's own ID of the event, or ""; only its digest is stored
 }
 
 // Signer makes claims of a domain's events. It is safe for concurrent use, and is not changed: ask for
@@ -36,6 +42,14 @@ type Signer struct {
 	private []ed25519.PrivateKey // of Keys
 	retired []ed25519.PrivateKey // see stored.Retired
 	secret  []byte
+
+	traitsSince time.Time // see document.TraitsSince
+}
+
+// PredatesTraits reports whether a claim was logged before this node marked the times that lack seconds.
+// If its time is a whole minute, it counts as marked.
+func (s *Signer) PredatesTraits(logged time.Time) bool {
+	return s.traitsSince.IsZero() || logged.Before(s.traitsSince)
 }
 
 // Signer returns what signs for a domain of an issuer. Errors are a refusal (Forbidden if there
@@ -79,8 +93,11 @@ func (s *Service) open(at place) (*Signer, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if d := s.documents[at.issuer]; d != nil && d.Domains[at.domain] == kept { // not changed meanwhile
-		s.signers[at] = signer
+	if d := s.documents[at.issuer]; d != nil {
+		signer.traitsSince = d.TraitsSince
+		if d.Domains[at.domain] == kept { // not changed meanwhile
+			s.signers[at] = signer
+		}
 	}
 	return signer, nil
 }
@@ -104,6 +121,9 @@ func (s *Signer) Check(e Event) (claimType string, at time.Time, _ error) {
 	if err := checkNewUser(e.User); err != nil {
 		return "", at, err
 	}
+	if err := checkEventID(e.ID); err != nil {
+		return "", at, err
+	}
 	claimType, err := claimTypeOf(e.Type, s.Domain)
 	if err != nil {
 		return "", at, err
@@ -120,8 +140,13 @@ func (s *Signer) Check(e Event) (claimType string, at time.Time, _ error) {
 }
 
 // Sign signs a claim of the signer's domain with the key of that place in Keys.
-func (s *Signer) Sign(subject, claimType string, at time.Time, key int) (*protocol.Claim, error) {
-	draft := protocol.Draft{Type: claimType, Domain: s.Domain, Subject: subject, Timestamp: at.Format(time.RFC3339Nano)}
+func (s *Signer) Sign(
+	subject, claimType string, at time.Time, traits eventtraits.Traits, key int,
+) (*protocol.Claim, error) {
+	draft := protocol.Draft{
+		Type: claimType, Domain: s.Domain, Subject: subject, Timestamp: at.Format(time.RFC3339Nano),
+		Metadata: traits.Metadata(),
+	}
 	return draft.Sign(s.private[key])
 }
 
@@ -174,6 +199,27 @@ func checkNewUser(id string) error {
 	}
 	if damage := userid.Damage(id); damage != "" {
 		return invalid("send only the ID", "userExternalId "+damage)
+	}
+	return nil
+}
+
+// checkEventID refuses the IDs that would count an event twice, or give many events one ID.
+func checkEventID(id string) error {
+	switch {
+	case id == "":
+	case len(id) > maxEventID:
+		return invalid("send only the ID", "eventExternalId is longer than 256 bytes")
+	case strings.TrimSpace(id) != id:
+		return invalid("remove the white space, because it would make the event a different one",
+			"eventExternalId has white space around it")
+	case userid.Missing(id):
+		return invalid("send the event's ID, such as its order number, or leave eventExternalId out",
+			"eventExternalId is a placeholder for a missing value")
+	case userid.Shortened(id), userid.Decimals(id):
+		return invalid("set its column's format to Text, and export the table again",
+			"eventExternalId is a number that a spreadsheet has changed")
+	case !utf8.ValidString(id) || strings.ContainsFunc(id, unicode.IsControl):
+		return invalid("send only the ID, in UTF-8", "eventExternalId has characters that are not text")
 	}
 	return nil
 }

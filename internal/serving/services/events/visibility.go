@@ -37,11 +37,11 @@ func (s *Service) Visibility(issuer, domain string) Visibility {
 }
 
 // storeDefaults writes the visibility into the documents that have none, because earlier programs take
-// that for public.
+// that for public. It also saves the moment of the upgrade (see document.TraitsSince).
 func (s *Service) storeDefaults(ctx context.Context) error {
 	for issuer, d := range maps.Clone(s.documents) {
 		for domain, kept := range d.Domains {
-			if kept.Visibility != Unchosen {
+			if kept.Visibility != Unchosen && !d.TraitsSince.IsZero() {
 				continue
 			}
 			if err := s.change(ctx, place{issuer, domain}, func(*stored) error { return nil }); err != nil {
