@@ -1,17 +1,14 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
 	"net/http"
-	"net/url"
 	"time"
 
-	"mirnode/internal/base/retry"
 	"mirnode/internal/format/reply"
 	"mirnode/protocol"
 )
@@ -141,103 +138,41 @@ type SubmitOptions struct {
 func (c *Client) SubmitClaims(
 	ctx context.Context, claims iter.Seq[[]byte], o SubmitOptions,
 ) iter.Seq2[*BatchResult, error] {
-	return inBatches(claims, func(batch [][]byte) ([]BatchResult, error) { return c.submitBatch(ctx, batch, o) })
-}
-
-// inBatches sends documents, as many to a request as a node takes, and yields the results in order.
-func inBatches(
-	documents iter.Seq[[]byte], send func(batch [][]byte) ([]BatchResult, error),
-) iter.Seq2[*BatchResult, error] {
 	return func(yield func(*BatchResult, error) bool) {
-		done := 0
-		flush := func(batch [][]byte) bool {
-			results, err := send(batch)
-			if err != nil {
+		done, batch := 0, make([]*batchItem, 0, MaxBatch)
+		flush := func() bool {
+			if err := c.sendBatch(ctx, Request{Path: "/claims/batch"}, batch, o); err != nil {
 				yield(nil, err)
 				return false
 			}
-			for i := range results {
-				results[i].Index = done + i
-				if !yield(&results[i], nil) {
+			for _, item := range batch {
+				item.result.Index = done
+				if done++; !yield(item.result, nil) {
 					return false
 				}
 			}
-			done += len(batch)
+			batch = batch[:0]
 			return true
 		}
-		batch := make([][]byte, 0, MaxBatch)
-		for document := range documents {
-			if batch = append(batch, document); len(batch) == MaxBatch {
-				if !flush(batch) {
-					return
-				}
-				batch = batch[:0]
+		for claim := range claims {
+			if batch = append(batch, claimItem(claim, len(batch))); len(batch) == MaxBatch && !flush() {
+				return
 			}
 		}
-		if len(batch) > 0 {
-			flush(batch)
-		}
+		flush()
 	}
 }
 
-// submitBatch submits up to MaxBatch claims. What cannot be a claim is refused here, in the node's
-// words: in a batch it could spoil the others.
-func (c *Client) submitBatch(ctx context.Context, claims [][]byte, o SubmitOptions) ([]BatchResult, error) {
-	results := make([]BatchResult, len(claims))
-	var waiting []int
-	for i, claim := range claims {
-		refusal := new(protocol.Error)
-		if _, err := protocol.ParseClaim(claim); errors.As(err, &refusal) {
-			results[i] = BatchResult{
-				Status: http.StatusBadRequest, Message: refusal.Message, Hint: refusal.Hint, Code: refusal.Code,
-			}
-			continue
+// claimItem refuses what cannot be a claim, in the node's words: in a batch it could spoil the others.
+func claimItem(claim []byte, group int) *batchItem {
+	item := &batchItem{document: claim, group: group}
+	refusal := new(protocol.Error)
+	if _, err := protocol.ParseClaim(claim); errors.As(err, &refusal) {
+		item.result = &BatchResult{
+			Status: http.StatusBadRequest, Message: refusal.Message, Hint: refusal.Hint, Code: refusal.Code,
 		}
-		waiting = append(waiting, i)
 	}
-	return results, c.sendBatch(ctx, Request{Path: "/claims/batch"}, claims, waiting, results, o)
-}
-
-// sendBatch posts the waiting documents with a request, and enters their results. It sends those again
-// that the node was too busy for.
-func (c *Client) sendBatch(
-	ctx context.Context, r Request, documents [][]byte, waiting []int, results []BatchResult, o SubmitOptions,
-) error {
-	r.Method = http.MethodPost
-	if o.NoReceipts {
-		r.Query = url.Values{"receipts": {"false"}}
-	}
-	_, err := retry.Batch(ctx, *c.policy, waiting, func(waiting []int) (later []int, why retry.Outcome, _ error) {
-		sent := make([][]byte, len(waiting))
-		for n, i := range waiting {
-			sent[n] = documents[i]
-		}
-		r.Body = append(append([]byte{'['}, bytes.Join(sent, []byte{','})...), ']')
-		answer, err := c.Do(ctx, r)
-		if err != nil {
-			return nil, why, err
-		}
-		var page struct {
-			Results []BatchResult `json:"results"`
-		}
-		if err := answer.decode(&r, &page); err != nil {
-			return nil, why, err
-		}
-		if len(page.Results) != len(waiting) {
-			return nil, why, fmt.Errorf("%w: %d results for %d documents", ErrAnswer, len(page.Results), len(waiting))
-		}
-		for n, i := range waiting {
-			if err := reply.Result(documents[i], page.Results[n].Status, page.Results[n].ClaimID); err != nil {
-				return nil, why, fmt.Errorf("%w: %w", ErrAnswer, err)
-			}
-			if results[i] = page.Results[n]; Busy(results[i].Status) {
-				later = append(later, i)
-				why = retry.Outcome{After: answer.RetryAfter(), Reason: results[i].Message}
-			}
-		}
-		return later, why, nil
-	})
-	return err
+	return item
 }
 
 // Claim returns a claim by its ID ("claim_" and 64 hex digits).

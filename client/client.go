@@ -168,6 +168,8 @@ type Request struct {
 	ContentType string // of Body; "": application/json
 	Body        []byte
 	MaxBytes    int64 // of the answer; 0: MaxAnswerBytes
+
+	inMinutes bool // see PrecisionHeader
 }
 
 // sent returns the request in the form with which its answer is compared.
@@ -232,6 +234,9 @@ func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*ht
 		if c.runSource != "" {
 			request.Header.Set(RunSourceHeader, url.PathEscape(c.runSource))
 		}
+	}
+	if r.inMinutes {
+		request.Header.Set(PrecisionHeader, "minute")
 	}
 	if c.options.APIKey != "" {
 		request.Header.Set(apiKeyHeader, c.options.APIKey)

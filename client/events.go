@@ -1,60 +1,6 @@
 package client
 
-import (
-	"context"
-	"encoding/json"
-	"iter"
-	"net/http"
-	"time"
-	"unicode/utf8"
-)
-
-// Event is something that happened to a user of a domain, whose home node signs it.
-type Event struct {
-	UserExternalID string `json:"userExternalId"` // the domain's own ID of the user; no node stores it
-	Type           string `json:"eventType"`      // such as transaction.completed, or shop.example:review.submitted
-	OccurredAt     string `json:"occurredAt"`     // RFC 3339, with the time zone
-	// EventExternalID is the domain's own ID of the event, such as an order's number, or "". The node keeps
-	// only a keyed digest. Earlier releases refuse an event that has one.
-	EventExternalID string `json:"eventExternalId,omitzero"`
-}
-
-// PrecisionHeader has the value "minute" in a request whose whole minutes each stand for their minute, as
-// in a list without seconds.
-const PrecisionHeader = "Mir-Precision"
-
-// SendEvents sends any number of events to the issuer's home, which makes claims of them, and yields
-// each one's result in order, as SubmitClaims does. It needs the issuer's API key. Private events
-// can be undone only if the client comes from [Client.InRun].
-func (c *Client) SendEvents(
-	ctx context.Context, events iter.Seq[Event], o SubmitOptions,
-) iter.Seq2[*BatchResult, error] {
-	documents := func(yield func([]byte) bool) {
-		for event := range events {
-			document, err := json.Marshal(event)
-			if err != nil || !utf8.ValidString(event.UserExternalID+event.Type+event.OccurredAt) {
-				document = nil // json would replace what is no text, and so change the user's ID
-			}
-			if !yield(document) {
-				return
-			}
-		}
-	}
-	request := Request{Path: "/events"}
-	return inBatches(documents, func(batch [][]byte) ([]BatchResult, error) {
-		results, waiting := make([]BatchResult, len(batch)), make([]int, 0, len(batch))
-		for i := range batch {
-			if batch[i] == nil {
-				results[i] = BatchResult{
-					Status: http.StatusBadRequest, Message: "the event is not in UTF-8", Hint: "convert it to UTF-8",
-				}
-				continue
-			}
-			waiting = append(waiting, i)
-		}
-		return results, c.sendBatch(ctx, request, batch, waiting, results, o)
-	})
-}
+import "time"
 
 // EventKeys are the keys with which an issuer's home signs the events of the issuer's domain.
 type EventKeys struct {
