@@ -108,6 +108,7 @@ type Columns struct {
 
 	// The positions of columns, or -1.
 	user, subject, kind, domain, timestamp, clock, zone, status, id int
+	numbered                                                        int // has the orders' numbers, by its name
 
 	filters []filter
 	// undecided are the columns by which rows may have to be chosen, and no option does so.
@@ -154,7 +155,7 @@ func (r *Rules) bind(names []string) (*Columns, *Fault) {
 		return nil, f
 	}
 	c.user, c.subject, c.kind, c.domain = c.at(RoleUser), c.at(RoleSubject), c.at(RoleType), c.at(RoleDomain)
-	c.id = c.at(RoleID)
+	c.id, c.numbered = c.at(RoleID), slices.IndexFunc(c.plain, orderNumber.MatchString)
 	c.findTime()
 	for i, name := range c.names {
 		c.words = append(c.words, words(name))

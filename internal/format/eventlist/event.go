@@ -20,6 +20,9 @@ type Event struct {
 	IsMinute bool
 	// ID is the domain's own ID of the event, or "". A list that is signed here has none.
 	ID string
+	// Order is the order's number, and OrderColumn the name of its column, if the list has one and no IDs. The
+	// number is not part of the event.
+	Order, OrderColumn string
 }
 
 // unfinished matches the folded statuses of orders that are certainly not completed purchases. It
@@ -31,7 +34,7 @@ var unfinished = lazyregexp.New(`fail|void|pending|cancel|declin|denied|^(wc-)?r
 	`rechazad|denegad|^reembols|pendiente|fallid|autorización`)
 
 // withoutSeconds matches a time whose first colon is followed only by minutes.
-var withoutSeconds = lazyregexp.New(`^[^:]*:[0-9]{2}[^:]`)
+var withoutSeconds = lazyregexp.New(`^[^:]*:[0-9]{2}([^:]|$)`)
 
 // anyValueHint says how to confirm that a column of statuses does not matter.
 func (c *Columns) anyValueHint(column int) string {
@@ -96,6 +99,9 @@ func (c *Columns) read(cells []string, money []int) (Event, *Fault) {
 		withoutSeconds.MatchString(cellAt(cells, c.timestamp)+" "+cellAt(cells, c.clock))
 	if e.ID, f = eventID(cellAt(cells, c.id)); f != nil {
 		return e, f.about(RoleID)
+	}
+	if c.id < 0 && c.numbered >= 0 {
+		e.Order, e.OrderColumn = cellAt(cells, c.numbered), c.names[c.numbered]
 	}
 	return e, nil
 }

@@ -26,6 +26,7 @@ type vector struct {
 	Encoding string
 	Options  eventlist.Options
 	Rows     []string
+	Minutes  []int // the lines whose times lack seconds, in the vectors that are about that
 	Error    eventlist.Reason
 	Proposal []string // the product, and the columns of the user and the time
 }
@@ -76,7 +77,8 @@ func read(data []byte, o eventlist.Options, pipe bool) (rows []string, err error
 		} else if err == nil && row.Fault != nil {
 			rows = append(rows, fmt.Sprint(row.Line, " ", row.Fault.Reason))
 		} else if err == nil {
-			rows = append(rows, fmt.Sprintf("%d %s %s %s", row.Line, row.Event.User, row.Event.Type, row.Event.Time))
+			e := row.Event
+			rows = append(rows, strings.TrimSpace(fmt.Sprintf("%d %s %s %s %s", row.Line, e.User, e.Type, e.Time, e.ID)))
 		}
 	}
 	return rows, err
@@ -102,6 +104,30 @@ func TestVectors(t *testing.T) {
 				t.Errorf("%s: the hint %q does not propose %q", v.Name, hint, p)
 			}
 		}
+	}
+}
+
+func TestTimesWithoutSeconds(t *testing.T) {
+	tried := 0
+	for _, v := range vectors(t) {
+		if v.Minutes == nil {
+			continue
+		}
+		tried++
+		var lines []int
+		table, err := open(v.bytes(), v.Options, false)
+		for err == nil {
+			var row *eventlist.Row
+			if row, err = table.Next(); err == nil && row.Event.IsMinute {
+				lines = append(lines, row.Line)
+			}
+		}
+		if !slices.Equal(lines, v.Minutes) {
+			t.Errorf("%s: the lines %v lack seconds (%v), want %v", v.Name, lines, err, v.Minutes)
+		}
+	}
+	if tried == 0 {
+		t.Error("no vector is about minutes")
 	}
 }
 

@@ -39,6 +39,7 @@ const (
 	ReasonEmpty       Reason = "empty"       // a value is missing
 	ReasonDomain      Reason = "domain"      // the row names a domain, and the node chooses it
 	ReasonID          Reason = "id"          // the ID is damaged
+	ReasonEventID     Reason = "eventid"     // the event's own ID is damaged
 	ReasonPlaceholder Reason = "placeholder" // the ID may stand for no customer
 	ReasonFormatted   Reason = "formatted"   // the ID may be a formatted number
 	ReasonMasked      Reason = "masked"      // the cell's format shows another ID than the cell holds

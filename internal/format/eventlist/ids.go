@@ -49,8 +49,10 @@ func eventID(cell string) (string, *Fault) {
 	switch {
 	case cell == "" || userid.Null(cell):
 		return "", nil
-	case userid.Shortened(cell), userid.Decimals(cell), userid.Damage(cell) != "":
-		return "", CheckID(cell)
+	case userid.Failed(cell), userid.Shortened(cell), userid.Decimals(cell), userid.Damage(cell) != "":
+		return "", faultIn(ReasonEventID, cell,
+			"the event's ID {} has an error value, a quotation mark, a formula, decimals, an exponent or an invisible character",
+			"Set its column's format to Text, and export the table again.")
 	}
 	return cell, nil
 }

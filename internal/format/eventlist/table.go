@@ -81,7 +81,7 @@ func (r *Rules) Open(in *Input) (*Table, error) {
 			t.read = append(t.read, i)
 		}
 	}
-	t.order = max(0, slices.IndexFunc(t.plain, orderNumber.MatchString))
+	t.order = max(0, t.numbered)
 	if t.reads(t.order) && t.order != t.id {
 		t.order = -1
 	}
@@ -90,15 +90,6 @@ func (r *Rules) Open(in *Input) (*Table, error) {
 		return nil, f
 	}
 	return t, nil
-}
-
-// OrderColumn returns the name and the position of a column that has the orders' numbers by its name, and is
-// not read. The position is -1 if there is none, or if the events have IDs.
-func (t *Table) OrderColumn() (name string, column int) {
-	if t.order < 0 || t.id >= 0 || !orderNumber.MatchString(t.plain[t.order]) {
-		return "", -1
-	}
-	return t.names[t.order], t.order
 }
 
 // openText reads a text up to the names of its columns.

@@ -142,13 +142,13 @@ type Repeats struct {
 	line, first int // of the first repetition, and of what it repeats
 }
 
-// Add takes a row. The ID is the same for rows that say the same.
-func (r *Repeats) Add(id uint64, line int) {
+// Add takes a row, and reports whether it is a repetition. The ID is the same for rows that say the same.
+func (r *Repeats) Add(id uint64, line int) bool {
 	if first, twice := r.seen[id]; twice {
 		if r.count++; r.count == 1 {
 			r.line, r.first = line, first
 		}
-		return
+		return true
 	}
 	if r.seen == nil {
 		r.seen = map[uint64]int{}
@@ -156,6 +156,7 @@ func (r *Repeats) Add(id uint64, line int) {
 	if len(r.seen) < maxSeen {
 		r.seen[id] = line
 	}
+	return false
 }
 
 // Print prints a note if there were repetitions: of what, and how to tell them apart.

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"io"
 	"strings"
 	"time"
@@ -20,8 +19,8 @@ import (
 // dryRun shows what sending a list would do. It needs neither a node nor an API key.
 func dryRun(cmd *cobra.Command, list *claim.SentEvents) error {
 	var reasons cli.Reasons
-	var repeats cli.Repeats
-	out, seed, now := bufio.NewWriter(cmd.OutOrStdout()), maphash.MakeSeed(), time.Now()
+	var repeats repeats
+	out, now := bufio.NewWriter(cmd.OutOrStdout()), time.Now()
 	good, refused := 0, 0
 	e, err := list.Next()
 	for ; err == nil; e, err = list.Next() {
@@ -37,7 +36,7 @@ func dryRun(cmd *cobra.Command, list *claim.SentEvents) error {
 				e.Lines)
 		default:
 			good++
-			repeats.Add(identity(seed, e), e.Lines.From)
+			repeats.add(e)
 			if err := claim.Preview(cmd, out, e.Lines.From, e.Event); err != nil {
 				return err
 			}
@@ -47,7 +46,7 @@ func dryRun(cmd *cobra.Command, list *claim.SentEvents) error {
 		return err
 	}
 	list.Print(cmd)
-	repeats.Print(cmd, "event", repeatAdvice)
+	repeats.print(cmd)
 	reasons.Print(cmd)
 	cli.Note(cmd, "%s would be sent, and %d refused. Nothing was sent.", amount.Count(good, "event"), refused)
 	switch {

@@ -3,7 +3,6 @@ package event
 import (
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"io"
 	"net/http"
 	"path/filepath"
@@ -28,11 +27,13 @@ func newSendCommand() *cobra.Command {
 			"claims. The node does not store the IDs. Sending an event again is harmless: it does not create a\n" +
 			"second claim.\n\n" +
 			"The list is CSV or an Excel workbook (.xlsx) with the columns userExternalId, eventType and\n" +
-			"occurredAt, or JSON objects with these members. --columns says what the list calls them, and other\n" +
-			"columns are not sent. For an export from Shopify, WooCommerce, Stripe, PayPal, Square or Magento,\n" +
-			"the command proposes the options. If the rows differ in their status, choose them with --status. A\n" +
-			"public claim is permanent, so check a new export with --dry-run first. At a terminal, the command\n" +
-			"shows the columns that divide the events into groups, and asks before it sends them.\n" +
+			"occurredAt, or JSON objects with these members. If you have an ID for each event, such as the order's\n" +
+			"number, add it as eventExternalId: two orders of one instant then count as two. --columns says what\n" +
+			"the list calls these columns, as in --columns id=NAME, and other columns are not sent.\n\n" +
+			"For an export from Shopify, WooCommerce, Stripe, PayPal, Square or Magento, the command proposes the\n" +
+			"options. If the rows differ in their status, choose them with --status. A public claim is permanent,\n" +
+			"so check a new export with --dry-run first. At a terminal, the command shows the columns that divide\n" +
+			"the events into groups, and asks before it sends them.\n" +
 			"docs/reference/event-lists.md describes all the rules.\n\n" +
 			"Guests, totals, further line items of an order, purchases with a negative amount, and events that\n" +
 			"the node has erased are left out.\n" +
@@ -77,7 +78,7 @@ func newSendCommand() *cobra.Command {
 			if name := cli.InputArgument(args); name != cli.StdinName && cli.Flag(cmd, flagNoName) != "true" {
 				home.RunSource = cli.Printable(filepath.Base(name))
 			}
-			s := &sending{cmd: cmd, home: home, meter: cli.NewMeter(cmd), list: list, seed: maphash.MakeSeed()}
+			s := &sending{cmd: cmd, home: home, meter: cli.NewMeter(cmd), list: list}
 			return s.run()
 		},
 	}
@@ -99,8 +100,7 @@ type sending struct {
 	readErr error              // ends the list
 	reasons cli.Reasons
 	private int // how many of the new events are private, and so can be undone
-	repeats cli.Repeats
-	seed    maphash.Seed // for the IDs of events
+	repeats repeats
 
 	done, made, known, refused, waiting int
 	ordinary                            int // rows without an event, such as those of guests
@@ -185,19 +185,16 @@ func (s *sending) events(yield func(client.Event) bool) {
 		if next.Fault != nil {
 			continue
 		}
-		s.repeats.Add(identity(s.seed, next), next.Lines.From)
-		if !yield(client.Event{UserExternalID: next.User, Type: next.Type, OccurredAt: next.Time}) {
+		s.repeats.add(next)
+		event := client.Event{
+			UserExternalID: next.User, Type: next.Type, OccurredAt: next.Time, EventExternalID: next.ID,
+			IsMinute: next.IsMinute,
+		}
+		if !yield(event) {
 			return
 		}
 	}
 }
-
-// identity returns the same number for events that become the same claim.
-func identity(seed maphash.Seed, e *claim.SentEvent) uint64 {
-	return maphash.String(seed, e.User+"\x00"+e.Type+"\x00"+e.Time)
-}
-
-const repeatAdvice = "give them different times: export them with seconds, or fractions of them"
 
 // take takes the result of the next event that was sent, after those of the faulty ones before it.
 func (s *sending) take(r *client.BatchResult) error {
@@ -301,7 +298,7 @@ func (s *sending) summarise(ended, advice string) {
 		cli.Note(s.cmd, "Left out %s: an erased event is never stored again.", amount.Count(s.left, "erased event"))
 		s.erased.Print(s.cmd)
 	}
-	s.repeats.Print(s.cmd, "event", repeatAdvice)
+	s.repeats.print(s.cmd)
 	s.reasons.Print(s.cmd)
 	s.noteVisibility()
 	if s.private > 0 || (ended != "" && s.made == 0 && cli.ChangeUnanswered(s.cmd.Context())) {
