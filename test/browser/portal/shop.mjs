@@ -42,7 +42,19 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
     await push(page, "Send the list");
     await see(page, outcome);
   };
-  await sendList("4700,transaction.completed,2026-02-15T23:30:00Z\n4701,transaction.completed,2026-02-16T00:30:00Z\n", "they would count twice");
+  await sendList("4700,transaction.completed,2026-02-15 23:30 +00:00\n4701,transaction.completed,2026-02-16 00:30 +00:00\n", "0 new, 2 already recorded");
+  const numbered = (...ids) => file("numbered.csv", `Order ID,user,type,time\n${ids.map((id) => `${id},4700,transaction.completed,2026-02-15T23:30:12Z\n`).join("")}`);
+  await choose(page, "Choose a CSV", numbered("A-1", "A-2"));
+  await see(page, "but another value in “Order ID”");
+  await pick(page, "Column with the order number", "Order ID");
+  await see(page, "Ready to send: 2.");
+  await look(page, "portal-event-ids");
+  await choose(page, "Choose a CSV", numbered("A-1"));
+  await see(page, "Rows in numbered.csv: 1.");
+  await pick(page, "Column with the order number", "Order ID");
+  await push(page, "Send the list");
+  await see(page, "0 new, 1 already recorded");
+  assert(sent.join().includes('"eventExternalId":"A-1"'), "the ID was not sent");
   const runNamed = (name) => page.locator("#runs li", { hasText: name });
   const wrong = Array.from({ length: 450 }, (_, i) => `${5000 + i},transaction.refunded,2026-02-17T09:00:01Z\n`).join("");
   const wrongName = "Rückerstattungen_export_2026-02-17T09-00-00_all_stores_and_channels_final.csv";
@@ -79,7 +91,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   for (const [content, outcome] of [
     [Buffer.from(`\ufeff${(head + row).replaceAll(",", "\t")}`, "utf16le"), "0 new, 1 already recorded, 0 left out."],
     [`\ufeffsep=,\r${head.trim()}\r"4700", transaction.completed,"February 16, 2026 12:30:12 AM +01"\r`, "0 new, 1 already recorded, 0 left out."],
-    [head + row + row, "An earlier row has the same"], [head + row.replace("4700", "NULL"), "for a missing value"],
+    [head + row + row, "An earlier row is the same"], [head + row.replace("4700", "NULL"), "for a missing value"],
     [head + row.replace("4700", "'4700"), "a quotation mark, a formula"], [`${head}"${row}`, "A quotation mark is not closed"],
     [head + row.replace("02-15", "02-30"), "The time does not exist"],
     [head + row.replace("4700", "Mu\u0308"), "accents that are stored separately"], [`${head}1,account.created,2025-10-26 02:30\n`, "occurred twice"],

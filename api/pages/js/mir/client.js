@@ -12,7 +12,13 @@ import { signRevocation } from "./sign.js";
 /** @typedef {import("./sign.js").Signed} Signed */
 /** @typedef {import("../runs.js").Run} Run */
 /** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
-/** @typedef {{userExternalId: string, eventType: string, occurredAt: string | Date}} UserEvent */
+/**
+ * @typedef {object} UserEvent
+ * @property {string} userExternalId
+ * @property {string} eventType
+ * @property {string | Date} occurredAt
+ * @property {string} [eventExternalId] your own ID of the event, such as an order's number; the node keeps only a digest
+ */
 /**
  * @typedef {object} History
  * @property {string} subject

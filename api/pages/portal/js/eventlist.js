@@ -2,10 +2,10 @@
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf } from "../../js/files.js";
 import { element, nodeTime, text } from "./common.js";
-import { clockColumn, proposeColumns } from "./listcolumns.js";
+import { clockColumn, orderColumn, proposeColumns } from "./listcolumns.js";
 import { groupFilter, groupsArea, showGroups, unticked } from "./listgroups.js";
 import { recallChoices, rememberChoices, runOfUpload } from "./listmemory.js";
-import { cellAt, eventReader, rowChooser } from "./listrules.js";
+import { cellAt, eventReader, lacksSeconds, rowChooser } from "./listrules.js";
 import { Fault, orderOf } from "./listtimes.js";
 import { readTable } from "./table.js";
 
@@ -90,6 +90,7 @@ function choices() {
     user: columnIn("user"),
     time: columnIn("time"),
     clock: columnIn("clock"),
+    id: columnIn("ownId"),
     type: /^\d+$/.test(type) ? Number(type) : type,
     filters,
     accepted: acceptBoxes().flatMap(({ checked, value }) => (checked ? [Number(value)] : [])),
@@ -110,12 +111,15 @@ export async function beginUpload() {
 
 /** Returns the table's rows, and a function that makes an event of a row or records why it is none. */
 export function listReader() {
-  const eventOf = eventReader(table, choices());
+  const chosen = choices();
+  const eventOf = eventReader(table, chosen);
+  const numbered = chosen.id < 0 ? orderColumn(table.names) : -1;
   const domain = table.names.findIndex((name) => /^domain$/i.test(name));
   const own = element("[data-domain]").dataset.domain;
   const refusals = new Refusals();
   const counts = { unchosen: 0 };
-  const seen = new Set();
+  /** @type {Map<string, string>} the events so far, with their orders' numbers */
+  const seen = new Map();
   const inLeftGroup = groupFilter();
 
   /** Adds the checks that need the whole list or the node. @param {import("./table.js").Row} row */
@@ -127,14 +131,16 @@ export function listReader() {
     if (id !== id.normalize()) throw new Fault("spelling");
     if (Date.parse(event.occurredAt) > +nodeTime() + SKEW) throw new Fault("future");
     if (!event.eventType.includes(".")) throw new Fault("type");
-    if (seen.size === seen.add(JSON.stringify(event)).size) throw new Fault("twice");
+    const [identity, number] = [JSON.stringify(event), cellAt(row.cells, numbered)];
+    if (seen.has(identity)) throw seen.get(identity) === number ? new Fault("twice") : new Fault("orders", numbered);
+    seen.set(identity, number);
     return event;
   }
 
   /** @param {import("./table.js").Row} row */
   function read(row) {
     try {
-      return [{ line: row.line, event: checked(row) }];
+      return [{ line: row.line, event: checked(row), isMinute: lacksSeconds(row.cells, chosen) }];
     } catch (error) {
       if (error instanceof Fault && error.message === "unchosen") counts.unchosen++;
       else refusals.add(row.line, error);
@@ -160,8 +166,8 @@ function askQuestions() {
     select("clock"),
     times.some((time) => /^[^:]*\d[-/., ][^:]*\d$/.test(time)),
   );
-  const { user, time, clock, type, filters } = choices();
-  const read = [user, time, clock, type, ...filters.map(({ column }) => column)];
+  const { user, time, clock, type, id, filters } = choices();
+  const read = [user, time, clock, type, id, ...filters.map(({ column }) => column)];
   askFor(box("whole"), table.open && read.includes(table.names.length - 1));
 }
 
@@ -180,8 +186,8 @@ function surveyRows() {
       return [];
     }
   });
-  const { user, time, clock, type, filters } = chosen;
-  showGroups(table.names, rows, [user, time, clock, Number(type), ...filters.map(({ column }) => column)]);
+  const { user, time, clock, type, id, filters } = chosen;
+  showGroups(table.names, rows, [user, time, clock, Number(type), id, ...filters.map(({ column }) => column)]);
   offerToAccept(marking);
 }
 
@@ -244,18 +250,19 @@ export async function open([file, ...more]) {
   } catch (error) {
     throw new Error(explain(error));
   }
-  const { product, user, time, type, choices: deciding } = proposeColumns(table.names);
+  const { product, user, time, type, id, choices: deciding } = proposeColumns(table.names);
   table.product = product;
-  for (const [field, proposed] of Object.entries({ user, time, type, clock: -1, filter: deciding[0] })) {
+  for (const [field, proposed] of Object.entries({ user, time, type, ownId: id, clock: -1, filter: deciding[0] })) {
     const options = table.names.map((name, i) => new Option(name, String(i), false, i === proposed));
-    select(field).replaceChildren(field === "filter" ? new Option(text("do.list.every"), "") : none(), ...options);
+    const unchosen = { filter: "do.list.every", ownId: "do.list.noid" }[field] ?? "do.choose";
+    select(field).replaceChildren(new Option(text(unchosen), ""), ...options);
     select(field).value = proposed >= 0 ? String(proposed) : "";
   }
   const types = [...element("#types", HTMLDataListElement).options];
   select("type").append(...types.map(({ value }) => new Option(text("do.list.all", value), value)));
   element("#filters").replaceChildren(...deciding.slice(1).flatMap(furtherFilter));
   const before = recallChoices(table.names);
-  for (const name of ["user", "time", "zone"]) select(name).value = before[name] ?? select(name).value;
+  for (const name of ["user", "time", "ownId", "zone"]) select(name).value = before[name] ?? select(name).value;
   proposeClock();
   select("clock").value = before.clock ?? select("clock").value;
   select("order").value = ["day-first", "month-first"].includes(before.order) ? before.order : "";

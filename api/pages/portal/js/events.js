@@ -3,39 +3,10 @@ import { element as make } from "../../js/dom.js";
 import { onFiles } from "../../js/files.js";
 import { newRunId, runHeaders } from "../../js/runs.js";
 import { define, refresh } from "./actions.js";
-import { ask, download, element, issuer, nodeTime, Refusal, request, run, text } from "./common.js";
-import { beginUpload, form, listReader, open } from "./eventlist.js";
-import { patiently, withProgress } from "./many.js";
+import { ask, download, element, issuer, nodeTime, run, text } from "./common.js";
+import { form, open } from "./eventlist.js";
+import { sendList } from "./listupload.js";
 import { allowChecks, deferChecks, membersOf } from "./portal.js";
-
-const BATCH = 200;
-
-async function sendList() {
-  const { rows, read, refusals } = listReader(), counts = { made: 0, known: 0 };
-  const upload = await beginUpload();
-  /** Sends events, and leaves those in the list that the node cannot take yet. @param {ReturnType<typeof read>} waiting */
-  async function send(waiting) {
-    const answer = await request("POST", "/events?receipts=false", waiting.map(({ event }) => event), runHeaders(upload.id, upload.name));
-    const sent = waiting.splice(0);
-    let busy;
-    for (const result of (await answer.json()).results) {
-      if (result.status < 300) counts[result.duplicate ? "known" : "made"]++;
-      else if (result.status === 410) refusals.add(sent[result.index].line, new Refusal(410, { error: text("do.list.erased") }));
-      else if (result.status !== 429 && result.status !== 503) refusals.add(sent[result.index].line, new Refusal(result.status, result));
-      else waiting.push(sent[result.index]), (busy = new Refusal(result.status, result, answer.headers));
-    }
-    if (busy) throw Object.assign(busy, { progress: waiting.length < sent.length });
-  }
-  const summary = () => text("do.list.sent", counts.made, counts.known, refusals.count);
-  const batches = Array.from({ length: Math.ceil(rows.length / BATCH) }, (_, i) => rows.slice(i * BATCH, (i + 1) * BATCH));
-  await withProgress(batches, summary, async (batch) => {
-    const waiting = batch.flatMap(read);
-    if (waiting.length > 0) await patiently(() => send(waiting));
-  }).finally(() => refusals.show());
-  upload.finish();
-  form.hidden = refusals.count === 0;
-  return summary();
-}
 
 /** @typedef {{node: string, state: string, erased: number, kept: number, dueAt?: string}} Progress */
 

@@ -102,10 +102,11 @@ export function proposeColumns(names) {
   const plain = names.map(plainName);
   /** @param {string} alternatives */
   const find = (alternatives) => plain.indexOf(alternatives.split(" ").find((name) => plain.includes(name)) ?? " ");
+  const id = find("eventexternalid"); // any other name may be that of something else, such as a concert
   const known = knownExports.find(({ signature }) => signature.every((alternatives) => find(alternatives) >= 0));
   if (known) {
     const choices = known.choices.map(find).filter((column) => column >= 0);
-    return { product: known.product, user: find(known.user), time: find(known.time), type: -1, choices };
+    return { product: known.product, user: find(known.user), time: find(known.time), type: -1, id, choices };
   }
   /** @param {RegExp} pattern */
   const all = (pattern) => plain.flatMap((name, column) => (pattern.test(name) ? [column] : []));
@@ -119,9 +120,14 @@ export function proposeColumns(names) {
     user: only(/^(user|userid|userexternalid|externaluserid)$/),
     time: only(/^(time|timestamp|occurredat)$/),
     type: only(/^(event|(event|claim)?type)$/),
+    id,
     choices: [...main, ...all(/statu[st]/)].slice(0, 1),
   };
 }
+
+/** Returns the column that has the orders' numbers by its name, or -1. @param {string[]} names */
+export const orderColumn = (names) =>
+  names.findIndex((name) => /^(order(id|number|no\.?|#)?|bestell(ung|nummer|nr\.?))$/.test(plainName(name)));
 
 /** Returns the column with the time of day that belongs to a date, or -1. @param {string[]} names @param {number} date */
 export function clockColumn(names, date) {

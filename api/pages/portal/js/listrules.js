@@ -1,6 +1,6 @@
 // Turns the rows of a table into events, or says why a row is none. See table.js.
 import { amountReader } from "./listamounts.js";
-import { plainName } from "./listcolumns.js";
+import { orderColumn, plainName } from "./listcolumns.js";
 import { markReader } from "./listmarks.js";
 import { Fault, looksLikeTime, orderOf, timeReader, zoneOfName } from "./listtimes.js";
 import { splitCells } from "./table.js";
@@ -11,6 +11,7 @@ import { splitCells } from "./table.js";
  * @property {number} user
  * @property {number} time
  * @property {number} clock the time of day, if `time` has only the date
+ * @property {number} id the shop's own ID of each event
  * @property {number | string} type a column, or the type of all events
  * @property {{column: number, values: string[]}[]} filters a row must have one of the values in each column
  * @property {number[]} [accepted] columns whose marks and negative amounts do not count
@@ -38,8 +39,9 @@ const guest = anyOf(
 );
 /** Matches an ID with hidden characters, but not base64 that is padded with asterisks. */
 const masked = /^(?![\w+/-]{22,}\*\*$)(.*[*＊∗•●]{2}|[*＊∗•● ]+$)/s;
+const missing = anyOf([String.raw`NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined`]);
 const damaged = anyOf([
-  String.raw`NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined|\[object Object\]`,
+  String.raw`\[object Object\]`,
   String.raw`#\p{Lu}/\p{Lu}|#NV|#[¡¿]?\p{Lu}[\p{Lu}\d/_]*\s?[!?]|#{3,}|Err:\d{3}`,
   String.raw`\d+([.,]\d{3})*[.,]0{1,2}|\d([.,]\d+)?[Ee]\+\d{2,3}|\d[.,]\d+[Ee]\d\d?`,
   String.raw`["“”„«»].*["“”«»]|'.*'|'\S*\d\S*|=.*`,
@@ -58,18 +60,27 @@ const totalName = anyOf(
 /** Matches two cells, joined by a comma, that look like the halves of an amount or a name. */
 const splitText = /^(\D{0,4}\d{1,3},\d{3}(\.\d+)?|\D{0,4}[\d.]+,\d\d\D{0,4}|\S.*, \S.*)$/;
 const zoneName = /^(timezone|tz|zeitzone|fuseauhoraire|zonahoraria|utcoffset)$/;
-const orderNumber = /^(order(id|number|no\.?|#)?|bestell(ung|nummer|nr\.?))$/;
 
 /** Returns a cell without the white space around it. @param {string[] | undefined} cells @param {number} column */
 export const cellAt = (cells, column) => cells?.[column]?.trim() ?? "";
 
 /** @param {string} id @param {Choices} choices */
 function checkUser(id, choices) {
-  if (damaged.test(id) && !/^'[-–—]+$/.test(id)) throw new Fault("id");
+  if (missing.test(id) || (damaged.test(id) && !/^'[-–—]+$/.test(id))) throw new Fault("id");
   if (guest.test(id) || masked.test(id)) throw new Fault("guest");
   if (!choices.realIds && (placeholder.test(id) || placeholderWord.test(id))) throw new Fault("placeholder");
   if (!choices.formattedIds && groupedNumber.test(id)) throw new Fault("formatted");
 }
+
+/** Returns the member with an event's own ID, or nothing for a missing value. @param {string} cell */
+function ownId(cell) {
+  if (damaged.test(cell)) throw new Fault("eventid");
+  return cell && !missing.test(cell) ? { eventExternalId: cell } : {};
+}
+
+/** Reports whether a row's time is written without seconds. @param {string[]} cells @param {Choices} choices */
+export const lacksSeconds = (cells, { time, clock }) =>
+  /^[^:]*:\d\d[^:]/.test(`${cellAt(cells, time)} ${cellAt(cells, clock)} `);
 
 const purchase = /^(mir\.)?transaction\.(completed|fulfilled)$/;
 
@@ -116,14 +127,11 @@ export function eventReader({ names, rows, separator, legacy, open }, choices) {
   const plain = names.map(plainName);
   const zone = plain.findIndex((name) => zoneName.test(name));
   const namedZone = zoneOfName(names[time]) || zoneOfName(names[clock] ?? "");
-  const own = typeof type === "number" ? [user, time, type] : [user, time];
+  const own = [user, time, typeof type === "number" ? type : -1, choices.id].filter((column) => column >= 0);
   const read = [...own, clock, choices.ignoreZone ? -1 : zone, ...filters.map(({ column }) => column)];
   const lastRead = Math.max(...read);
-  const numbered = Math.max(
-    0,
-    plain.findIndex((name) => orderNumber.test(name)),
-  );
-  const order = read.includes(numbered) ? -1 : numbered;
+  const numbered = Math.max(0, orderColumn(names));
+  const order = read.includes(numbered) && numbered !== choices.id ? -1 : numbered;
 
   // What all the rows show together.
   const proven = new Set();
@@ -194,6 +202,6 @@ export function eventReader({ names, rows, separator, legacy, open }, choices) {
       if ((addresses.get(id.toLowerCase()) ?? id) !== id) throw new Fault("capitals");
       addresses.set(id.toLowerCase(), id);
     }
-    return { userExternalId: id, eventType, occurredAt };
+    return { userExternalId: id, eventType, occurredAt, ...ownId(at(choices.id)) };
   };
 }

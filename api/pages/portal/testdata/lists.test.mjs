@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { clockColumn, proposeColumns } from "../js/listcolumns.js";
-import { eventReader } from "../js/listrules.js";
+import { inRequests, showMinutes } from "../js/listrequests.js";
+import { eventReader, lacksSeconds } from "../js/listrules.js";
 import { Fault } from "../js/listtimes.js";
 import { readTable } from "../js/table.js";
 
@@ -12,7 +13,7 @@ const file =
 const vectors = JSON.parse(readFileSync(file, "utf8"));
 assert(vectors.length > 0);
 
-for (const { name, text, encoding, options, rows, error, proposal } of vectors) {
+for (const { name, text, encoding, options, rows, error, proposal, minutes } of vectors) {
   test(name, () => {
     const bytes = Buffer.from(text.join(""), encoding ?? "utf8");
     if (error && error !== "status" && !proposal) return assert.throws(() => readTable(bytes), { message: error });
@@ -40,6 +41,7 @@ for (const { name, text, encoding, options, rows, error, proposal } of vectors) 
       user: column("user", proposed.user),
       time,
       clock: column("time-of-day", clockColumn(names, time)),
+      id: column("id", proposed.id),
       type: options.type ?? proposed.type,
       filters: chosen,
       accepted: options.anyStatus ? [...names.keys()] : columnsWith("*"),
@@ -69,5 +71,41 @@ for (const { name, text, encoding, options, rows, error, proposal } of vectors) 
       return `${row.line} ${outcomes.find((text) => text !== "unchosen") ?? "unchosen"}`;
     });
     assert.deepEqual(got, rows);
+    const lacking = table.rows.filter(({ cells }) => lacksSeconds(cells, choices)).map(({ line }) => line);
+    if (minutes) assert.deepEqual(lacking, minutes);
   });
 }
+
+const entry = (line, user, seconds) => ({
+  line,
+  event: { userExternalId: user, occurredAt: new Date(1e12 + 20e3 + seconds * 1e3).toISOString().replace(".000", "") },
+  isMinute: false,
+});
+
+test("neighbours share a request, and every row is sent once", () => {
+  const rows = Array.from({ length: 12_000 }, (_, line) => entry(line, `u${line % 7}`, line * 200));
+  rows[199] = entry(199, "ann", 0);
+  rows[200] = entry(200, "ann", 119);
+  rows[9000] = entry(9000, "ann", 200);
+  rows[9500] = entry(9500, "ann", 320);
+  for (let line = 3000; line < 4500; line++) rows[line] = entry(line, "chat", line);
+  const requests = inRequests(rows, (row) => [row]).flatMap((step) => step());
+  assert.deepEqual(
+    requests.flatMap((entries) => entries.map(({ line }) => line)).sort((a, b) => a - b),
+    [...rows.keys()],
+  );
+  assert(requests.every(({ length }) => length > 0 && length <= 1000));
+  const ann = requests[0].filter(({ event }) => event.userExternalId === "ann");
+  assert.deepEqual(
+    ann.map(({ line, group }) => [line, group]),
+    [199, 200, 9000].map((line) => [line, ann[0].group]),
+  );
+});
+
+test("minutes need evidence", () => {
+  const shows = (...seconds) => showMinutes(seconds.map((second, line) => entry(line, "ann", second)));
+  assert(shows(0, 60, 120, 1, 2, 3, 4, 5, 6, 7, 8, 9));
+  assert(!shows(0, 60, 120, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
+  assert(!shows(0, 60, 60));
+  assert(showMinutes([{ ...entry(1, "ann", 0), isMinute: true }]));
+});

@@ -11,6 +11,10 @@ export type UserEvent = {
     userExternalId: string;
     eventType: string;
     occurredAt: string | Date;
+    /**
+     * your own ID of the event, such as an order's number; the node keeps only a digest
+     */
+    eventExternalId?: string;
 };
 export type History = {
     subject: string;
@@ -111,7 +115,13 @@ export type Change = {
 /** @typedef {import("./sign.js").Signed} Signed */
 /** @typedef {import("../runs.js").Run} Run */
 /** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
-/** @typedef {{userExternalId: string, eventType: string, occurredAt: string | Date}} UserEvent */
+/**
+ * @typedef {object} UserEvent
+ * @property {string} userExternalId
+ * @property {string} eventType
+ * @property {string | Date} occurredAt
+ * @property {string} [eventExternalId] your own ID of the event, such as an order's number; the node keeps only a digest
+ */
 /**
  * @typedef {object} History
  * @property {string} subject
