@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/serving/moderation/block"
 	"mirnode/internal/serving/moderation/erasure"
 	"mirnode/internal/serving/moderation/withholding"
+	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/services/assertions"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
@@ -92,7 +93,12 @@ func (f *fixture) addIssuing(t testing.TB, s *setup) *issuers.Directory {
 		options.Hosted = own
 		options.Sign = func(d protocol.MetadataEditDraft) (*protocol.MetadataEdit, error) { return d.Sign(nodeKey) }
 		s.api.Hosted = own
-		s.api.Events, err = events.Open(events.Options{Store: f.store, KeyFile: filepath.Join(t.TempDir(), "master"), Now: s.api.Now, Logger: s.api.Logger})
+		s.api.Events, err = events.Open(events.Options{
+			Store: f.store, Erased: f.store, KeyFile: filepath.Join(t.TempDir(), "master"), Now: s.api.Now, Logger: s.api.Logger,
+			PastOf: func(ctx context.Context, issuer, domain string) (events.Past, error) {
+				return partner.PastOf(ctx, directory, f.store, issuer, domain)
+			},
+		})
 		must(t, err)
 		requests, err := erasure.Open(t.Context(), erasure.Options{ // nothing applies them, so they wait
 			Store: f.store, Delay: time.Hour, Owner: strings.ToLower, Logger: s.api.Logger, Now: s.api.Now,

@@ -16,6 +16,10 @@ const (
 // FeedEventsLost is the type of the alert that a restore may have lost the issuer's private events.
 const FeedEventsLost = "events.lost"
 
+// FeedEventsWaiting is the type of the alert that events are refused until the issuer has imported its
+// subject secret, or asked for a new one.
+const FeedEventsWaiting = "events.waiting"
+
 // The kinds of an [AttentionItem]. Later versions may add more.
 const (
 	AttentionLostKey       = "lost-key"       // a signing key was revoked as compromised

@@ -62,6 +62,9 @@ type ErasureStatus struct {
 	EarlierDomains []ErasureStatus `json:"earlierDomains,omitempty"`
 	// Subject is set if claims of Domain about it were kept, so that the issuer can sign a request itself.
 	Subject string `json:"subject,omitempty"`
+	// Warning is set if a domain has public claims from before its subject secret. The node cannot tell
+	// which of those are about the user.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Erasure returns the state of an erasure request. With peers set, the node also asks its peers.

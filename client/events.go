@@ -10,6 +10,9 @@ type EventKeys struct {
 	Next     string     `json:"next"`                   // what to do next, for people
 	// Visibility is EventsPrivate or EventsPublic, and applies to future events.
 	Visibility string `json:"visibility,omitempty"`
+	// SecretState is one of the Secret constants. It is empty if the node has no subject secret for the
+	// domain, and in the answers of earlier releases.
+	SecretState string `json:"secretState,omitempty"`
 	// Warning is set only by nodes before 1.0, while events are public because the issuer has not chosen.
 	Warning string `json:"warning,omitempty"`
 }
@@ -57,4 +60,27 @@ type ImportedSecret struct {
 type SubjectSecret struct {
 	Domain string `json:"domain" answer:"required"`
 	Secret string `json:"secret" answer:"required"`
+	// ErasedUsers is a page of the users whom the domain has erased, and NextCursor asks for the next
+	// page. Earlier releases send neither.
+	ErasedUsers []ErasedUser `json:"erasedUsers,omitempty"`
+	NextCursor  string       `json:"nextCursor,omitempty"`
+	// State is one of the Secret constants, or empty in the answers of earlier releases.
+	State string `json:"secretState,omitempty"`
+}
+
+// The states of a subject secret.
+const (
+	SecretUnused = "unused" // the node has created it, and will use it for the first event
+	SecretNeeded = "needed" // the domain has a past, so it has to import its secret or ask for a new one
+	SecretChosen = "chosen" // the domain has done that, and can still import another secret
+	SecretUsed   = "used"   // something was signed with it, so it is final
+)
+
+// MaxErasedUsers is the largest number of erased users in one export or import of a subject secret.
+const MaxErasedUsers = 5000
+
+// ErasedUser lets a domain's next home refuse the events of a user whom the domain has erased.
+type ErasedUser struct {
+	Digest   string    `json:"digest"` // 32 hex digits, derived from the user's subject and the subject secret
+	ErasedAt time.Time `json:"erasedAt"`
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/view"
@@ -85,8 +86,11 @@ func (p *parts) openEvents(context.Context) (view.Part, error) {
 	}
 	p.events, err = events.Open(events.Options{
 		Store: p.store, KeyFile: key, Now: p.now, Logger: p.logger.With("package", "events"),
-		Revocations: p.revoking.journal,
-		MayCreate:   func() bool { return !p.config.HasAccountsFile() && (p.feed == nil || !p.feed.HasSealed()) },
+		Revocations: p.revoking.journal, Erased: p.store,
+		PastOf: func(ctx context.Context, issuer, domain string) (events.Past, error) {
+			return partner.PastOf(ctx, p.issuing.directory, p.store, issuer, domain)
+		},
+		MayCreate: func() bool { return !p.config.HasAccountsFile() && (p.feed == nil || !p.feed.HasSealed()) },
 	})
 	return view.Part{}, err
 }

@@ -21,6 +21,8 @@ var (
 	runOrder   = teamBucket(logdb.RunOrderBucket)
 	runItems   = teamBucket(logdb.RunItemsBucket)
 	savedRules = teamBucket(logdb.SavedRulesBucket)
+
+	erasedUsers = teamBucket(logdb.ErasedUsersBucket)
 )
 
 // teamRow is a row of a teamBucket. It outlives its transaction.

@@ -59,6 +59,12 @@ func (s *Shop) Open(ctx context.Context, dir string, home cluster.Node, visibili
 	if err := s.Send(ctx, http.MethodPost, "/issuers/"+s.ID+"/events/key", choice, &keys); err != nil {
 		return err
 	}
+	if keys.SecretState == client.SecretNeeded { // an earlier shop at this domain has left public claims
+		err := s.Send(ctx, http.MethodPost, "/issuers/"+s.ID+"/events/key", map[string]bool{"newSecret": true}, &keys)
+		if err != nil {
+			return err
+		}
+	}
 	return s.publish(dir, keys.Keys[0].Name, keys.Keys[0].Value)
 }
 

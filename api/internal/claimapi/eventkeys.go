@@ -1,8 +1,6 @@
 package claimapi
 
 import (
-	"strings"
-
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/auth"
@@ -22,11 +20,15 @@ func (a *API) beginEvents(c *gin.Context, id string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.Setup.Begin(c.Request.Context(), a.Wire.ClientKey(c), id, order.domain, events.Visibility(order.visibility))
+	chosen := partner.Beginning{Visibility: events.Visibility(order.visibility), NewSecret: order.newSecret}
+	return a.Setup.Begin(c.Request.Context(), a.Wire.ClientKey(c), id, order.domain, chosen)
 }
 
-// beginning is a request to begin with events. Both members are optional.
-type beginning struct{ domain, visibility string }
+// beginning is a request to begin with events. All members are optional.
+type beginning struct {
+	domain, visibility string
+	newSecret          bool
+}
 
 func decodeBeginning(document []byte) (order beginning, err error) {
 	const hint = `send {"visibility":"private"} or {"visibility":"public"}, or {"domain":"…"} for a domain ` +
@@ -35,6 +37,7 @@ func decodeBeginning(document []byte) (order beginning, err error) {
 		err = wire.ReadShape(document, wire.IssuerLimits, hint, wire.Shape{
 			{Name: "visibility", Take: wire.TakeText(&order.visibility)},
 			{Name: "domain", Take: wire.TakeText(&order.domain)},
+			{Name: "newSecret", Take: wire.TakeBool(&order.newSecret)},
 		})
 	}
 	return order, err
@@ -93,37 +96,4 @@ func (a *API) reportWithEventKey(c *gin.Context, id string) (any, error) {
 		return nil, err
 	}
 	return a.Events.ReportKey(c.Request.Context(), a.Wire.ClientKey(c), id, report)
-}
-
-// importSubjectSecret is POST /issuers/{issuerId}/events/subject-secret/import.
-func (a *API) importSubjectSecret(c *gin.Context, id string) (any, error) {
-	secret, err := wire.DecodeBody(a.Wire, c, decodeSubjectSecret)
-	if err != nil {
-		return nil, err
-	}
-	return a.Events.ImportSecret(c.Request.Context(), id, secret)
-}
-
-func decodeSubjectSecret(document []byte) (secret string, err error) {
-	err = wire.ReadShape(document, wire.IssuerLimits, `send {"secret":"…"}`,
-		wire.Shape{{Name: "secret", Required: true, Take: wire.TakeText(&secret)}})
-	return secret, err
-}
-
-// exportSubjectSecret is POST /issuers/{issuerId}/events/subject-secret/export.
-func (a *API) exportSubjectSecret(c *gin.Context, id string) (any, error) {
-	domain, err := wire.DecodeBody(a.Wire, c, decodeFormerDomain)
-	if err != nil {
-		return nil, err
-	}
-	c.Writer.Header()["Cache-Control"] = wire.NoStore
-	return a.Events.ExportSecret(c.Request.Context(), id, domain)
-}
-
-func decodeFormerDomain(document []byte) (domain string, err error) {
-	if len(document) > 0 {
-		err = wire.ReadShape(document, wire.IssuerLimits, `send an empty body, or {"domain":"…"} for a former domain`,
-			wire.Shape{{Name: "domain", Take: wire.TakeText(&domain)}})
-	}
-	return strings.ToLower(domain), err
 }

@@ -51,11 +51,15 @@ func (a *API) Routes() []wire.Route {
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.reportWithEventKey)},
 		{Pattern: "DELETE /issuers/:issuerId/events/key", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionRevokeKey, revoke, a.withdrawEventKeys)},
-		{Pattern: "POST /issuers/:issuerId/events/subject-secret/import", Pays: budget.BySender,
-			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.importSubjectSecret)},
 		{Pattern: "POST /issuers/:issuerId/events/subject-secret/export", Pays: budget.RowOnly,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, write,
 				a.Auth.HandsOut(auth.SubjectSecret, a.exportSubjectSecret))},
+	}), wire.Group(wire.Route{
+		Budget: submit, Deadline: work.BatchDeadline + work.BodyTime, Body: maxSecretImportBytes,
+		Category: audit.Configuration,
+	}, []wire.Route{
+		{Pattern: "POST /issuers/:issuerId/events/subject-secret/import", Pays: budget.BySender,
+			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.importSubjectSecret)},
 	}))
 }
 

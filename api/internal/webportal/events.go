@@ -28,6 +28,7 @@ func portalEvents(limit int) portalPart {
 			return err
 		}
 		v.EventKeys, v.Visibility = keys.Keys, keys.Visibility
+		v.NeedsSecret = keys.SecretState == client.SecretNeeded
 		v.Private = make(map[string]bool)
 		query := store.Query{Domain: v.Caller.Domain, Limit: limit}
 		_, err = a.visitEvents(c.Request.Context(), v.Issuer.ID, query, func(claim *protocol.Claim, private bool) {
@@ -77,7 +78,7 @@ func (a *API) visitEvents(
 // only just shown the record.
 func (a *API) eventKeys(c *gin.Context, v *portal.View) (*client.EventKeys, error) {
 	if v.Query.Has("unchecked") {
-		return a.Events.KnownKeys(v.Issuer.ID, v.Caller.Domain), nil
+		return a.Events.KnownKeys(c.Request.Context(), v.Issuer.ID, v.Caller.Domain)
 	}
 	return a.Events.CheckKeys(c.Request.Context(), a.Wire.ClientKey(c), v.Issuer.ID, v.Caller.Domain)
 }

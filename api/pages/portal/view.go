@@ -86,6 +86,7 @@ type View struct {
 	Runs        []Run
 	OlderRuns   string // the address of the page with the next Runs; "" for none
 	Visibility  string // of future events
+	NeedsSecret bool   // the domain has to choose its subject secret
 	Watched     []client.WatchedKey
 	Reported    map[string]bool // the fingerprints of those Watched keys that a report names
 	Webhooks    []client.Webhook

@@ -22,7 +22,8 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
 		client.FeedKeyVouched, client.FeedAssertionRevoked, client.FeedLinkAccepted, client.FeedLinkEnded,
 		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged,
-		client.FeedEventsLost, client.FeedDomainKeyReported, client.FeedDomainKeyRevoked}, ", "))
+		client.FeedEventsLost, client.FeedEventsWaiting, client.FeedDomainKeyReported,
+		client.FeedDomainKeyRevoked}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: unknown keys and their first claims, revocations, erasures, disputes, forks and failing webhooks")
 }
@@ -162,6 +163,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = fmt.Sprintf("from %s to %s, by the key %s", d.FormerDomain, d.Domain, d.Fingerprint)
 	case client.FeedEventsLost:
 		text = "the node was restored, so send your private events again"
+	case client.FeedEventsWaiting:
+		text = "the events of " + d.Domain + " are refused until you choose its subject secret"
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
 	case client.FeedWebhookFailing, client.FeedWebhookDisabled:

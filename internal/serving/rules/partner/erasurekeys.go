@@ -7,7 +7,6 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/events"
-	"mirnode/store"
 )
 
 // ErasureKeys returns the private keys that an issuer has to save before [Events.WithdrawKeys], because
@@ -37,18 +36,12 @@ func (e *Events) ErasureKeys(ctx context.Context, issuer string) (client.Exporte
 
 // mayHavePublished reports whether any key that the node holds for a domain may have signed a public claim.
 // The choice of public events is enough, because such a claim may be on its way into the store.
-func (e *Events) mayHavePublished(ctx context.Context, issuer, domain string) (found bool, err error) {
+func (e *Events) mayHavePublished(ctx context.Context, issuer, domain string) (bool, error) {
 	if !e.Service.HasSigned(issuer, domain) {
 		return false, nil
 	}
 	if e.Service.Visibility(issuer, domain) == events.Public {
 		return true, nil
 	}
-	query := store.Query{Domain: domain, Limit: 1}
-	for {
-		query.Cursor, err = e.Claims.Visit(ctx, query, func(*store.Record) { found = true })
-		if err != nil || found || query.Cursor == "" {
-			return found, err
-		}
-	}
+	return hasPublicClaims(ctx, e.Claims, domain)
 }

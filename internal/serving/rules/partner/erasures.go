@@ -88,8 +88,13 @@ func (e *Erasures) erasePerson(
 	if p.Subject == "" && len(e.Events.Service.Domains(caller.Issuer)) == 0 {
 		return nil, noKeyToSign(protocol.ErasureRequestDraft{Domain: caller.Domain, Subject: "SUBJECT"})
 	}
-	subjects, err := e.Events.subjectsOf(caller, p)
+	subjects, err := e.Events.subjectsOf(ctx, caller, p)
 	if err != nil {
+		return nil, err
+	}
+	// An erasure by subject needs no master key. Without it, the erasure only fails to follow a move.
+	secrets, err := e.Events.Service.Secrets(ctx, caller.Issuer, caller.Domain)
+	if err != nil && !refusal.Is(err, refusal.Unavailable) {
 		return nil, err
 	}
 	release, err := e.Events.users.hold(ctx, subjects)
@@ -99,6 +104,9 @@ func (e *Erasures) erasePerson(
 	defer release()
 	erased, err := e.erasePrivate(ctx, caller.Issuer, subjects)
 	if err != nil {
+		return nil, err
+	}
+	if err := e.Events.Service.RecordErased(ctx, caller.Issuer, secrets, subjects); err != nil {
 		return nil, err
 	}
 	var earlier []client.ErasureStatus
@@ -120,7 +128,21 @@ func (e *Erasures) erasePerson(
 	for i := range earlier {
 		status.Erased, status.Kept = status.Erased+earlier[i].Erased, status.Kept+earlier[i].Kept
 	}
+	if p.User != "" {
+		status.Warning = e.warnOfEarlierSecret(caller.Issuer, subjects)
+	}
 	return status, nil
+}
+
+// warnOfEarlierSecret says which public claims an erasure by user cannot have found, or returns "".
+func (e *Erasures) warnOfEarlierSecret(issuer string, subjects []events.Subject) string {
+	for _, s := range subjects {
+		if e.Events.Service.ReplacedSecret(issuer, s.Domain) {
+			return s.Domain + " had public claims before it chose a new subject secret, and the node cannot tell " +
+				"which of those are about this user. Erase them by their subject or their claim IDs"
+		}
+	}
+	return ""
 }
 
 // erasePrivate erases the private events about some subjects, and returns their number. The node does not

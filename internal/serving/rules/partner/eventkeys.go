@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 	"time"
 
 	"mirnode/client"
@@ -21,12 +22,26 @@ func (e *Events) ShowKeys(ctx context.Context, asker netip.Addr, issuer string) 
 	return e.CheckKeys(ctx, asker, issuer, domain)
 }
 
+// Beginning has an issuer's choices when it begins with events.
+type Beginning struct {
+	Visibility events.Visibility
+	NewSecret  bool // the domain wants the node's own secret, even if it has a past
+}
+
+// begin creates a domain's key and secret, and records the choices.
+func (e *Events) begin(ctx context.Context, issuer, domain string, chosen Beginning) error {
+	if err := e.Service.Begin(ctx, issuer, domain, chosen.Visibility); err != nil || !chosen.NewSecret {
+		return err
+	}
+	return e.Service.ChooseNewSecret(ctx, issuer, domain)
+}
+
 // Begin creates an issuer's first key and its subject secret, unless it has them already. A choice
 // of visibility applies to all events from then on.
 func (e *Events) Begin(
-	ctx context.Context, asker netip.Addr, issuer string, chosen events.Visibility,
+	ctx context.Context, asker netip.Addr, issuer string, chosen Beginning,
 ) (*client.EventKeys, error) {
-	if chosen == events.Private && e.Private == nil {
+	if chosen.Visibility == events.Private && e.Private == nil {
 		return nil, errNoPrivateEvents
 	}
 	domain, err := e.Domain(ctx, issuer)
@@ -34,11 +49,11 @@ func (e *Events) Begin(
 		return nil, err
 	}
 	isFirst := len(e.Service.Keys(issuer, domain)) == 0
-	if err := e.Service.Begin(ctx, issuer, domain, chosen); err != nil {
+	if err := e.begin(ctx, issuer, domain, chosen); err != nil {
 		return nil, err
 	}
 	if isFirst {
-		return e.KnownKeys(issuer, domain), nil
+		return e.KnownKeys(ctx, issuer, domain)
 	}
 	return e.CheckKeys(ctx, asker, issuer, domain)
 }
@@ -103,31 +118,6 @@ func (e *Events) ExportKeys(ctx context.Context, issuer string) (client.Exported
 	return client.ExportedEventKeys{Domain: domain, PrivateKeys: keys}, err
 }
 
-// ImportSecret sets the subject secret of the issuer's domain.
-func (e *Events) ImportSecret(ctx context.Context, issuer, secret string) (client.ImportedSecret, error) {
-	domain, err := e.Domain(ctx, issuer)
-	if err != nil {
-		return client.ImportedSecret{}, err
-	}
-	return client.ImportedSecret{Domain: domain, Imported: true}, e.Service.ImportSecret(ctx, issuer, domain, secret)
-}
-
-// ExportSecret returns the subject secret of a domain, or of the issuer's present one for "". An
-// issuer that has moved to another domain can still get the secret of the former one, which is its
-// own.
-func (e *Events) ExportSecret(ctx context.Context, issuer, domain string) (_ client.SubjectSecret, err error) {
-	if e.Service == nil {
-		return client.SubjectSecret{}, refusal.ErrNoHome
-	}
-	if domain == "" {
-		if domain, err = e.Domain(ctx, issuer); err != nil {
-			return client.SubjectSecret{}, err
-		}
-	}
-	secret, err := e.Service.ExportSecret(issuer, domain)
-	return client.SubjectSecret{Domain: domain, Secret: secret}, err
-}
-
 // CheckKeys asks an issuer's verified domain which of the keys it publishes, and says what the
 // issuer should do next.
 func (e *Events) CheckKeys(ctx context.Context, asker netip.Addr, issuer, domain string) (*client.EventKeys, error) {
@@ -135,24 +125,35 @@ func (e *Events) CheckKeys(ctx context.Context, asker netip.Addr, issuer, domain
 	if err != nil {
 		return nil, err
 	}
-	return e.describeKeys(issuer, domain, published, silent), nil
+	return e.describeKeys(ctx, issuer, domain, published, silent)
 }
 
 // KnownKeys describes the keys as the node last saw them, without asking the domain. Use it while a
 // key is too new to be published, because the resolver would remember that its record is missing.
-func (e *Events) KnownKeys(issuer, domain string) *client.EventKeys {
+func (e *Events) KnownKeys(ctx context.Context, issuer, domain string) (*client.EventKeys, error) {
 	published := map[string]bool{}
 	for _, key := range e.Service.Keys(issuer, domain) {
 		published[key.Fingerprint] = !key.Seen.IsZero()
 	}
-	return e.describeKeys(issuer, domain, published, false)
+	return e.describeKeys(ctx, issuer, domain, published, false)
 }
 
-func (e *Events) describeKeys(issuer, domain string, published map[string]bool, silent bool) *client.EventKeys {
+func (e *Events) describeKeys(
+	ctx context.Context, issuer, domain string, published map[string]bool, silent bool,
+) (*client.EventKeys, error) {
+	secretState, err := e.Service.SecretState(ctx, issuer, domain)
+	if err != nil {
+		return nil, err
+	}
 	keys := e.Service.Keys(issuer, domain)
 	answer := &client.EventKeys{
 		IssuerID: issuer, Domain: domain, Keys: make([]client.EventKey, len(keys)),
 		Next: nextStep(issuer, domain, keys, silent), Visibility: string(e.Service.Visibility(issuer, domain)),
+		SecretState: secretState,
+	}
+	isPublished := func(k events.Key) bool { return !k.Seen.IsZero() }
+	if secretState == client.SecretNeeded && slices.ContainsFunc(keys, isPublished) {
+		answer.Next = events.SecretHint(issuer)
 	}
 	for i := range keys {
 		answer.Keys[i] = describeKey(&keys[i], published)
@@ -163,7 +164,7 @@ func (e *Events) describeKeys(issuer, domain string, published map[string]bool, 
 	if _, sealed := e.Service.Signer(issuer, domain); sealed != nil && len(keys) > 0 {
 		answer.Next = sealed.Error() // nothing helps until the master key is back
 	}
-	return answer
+	return answer, nil
 }
 
 func describeKey(k *events.Key, published map[string]bool) client.EventKey {

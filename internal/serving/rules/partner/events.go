@@ -54,6 +54,8 @@ type Events struct {
 	// Declarations logs the link to a new key, and KeyStatus knows revoked keys. Both may be nil.
 	Declarations *declaration.Service
 	KeyStatus    *keystatus.Index
+	// Waiting alerts an issuer that its events wait for its subject secret. It may be nil.
+	Waiting func(issuer, domain string)
 
 	users locks // of the subjects whose events are being sent or erased
 }

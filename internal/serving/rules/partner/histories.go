@@ -35,7 +35,7 @@ type Access interface {
 func (h *Histories) Ask(
 	ctx context.Context, caller *hosted.Caller, p client.Person, plan intake.Plan, access Access,
 ) (*client.History, error) {
-	subjects, err := h.Events.subjectsOf(caller, p)
+	subjects, err := h.Events.subjectsOf(ctx, caller, p)
 	if err != nil {
 		return nil, err
 	}

@@ -115,7 +115,7 @@ func (l *Links) sign(
 	if err != nil {
 		return nil, err
 	}
-	subject, err := l.Events.subjectOf(caller, p)
+	subject, err := l.Events.subjectOf(ctx, caller, p)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func (l *Links) sign(
 // Status tells a partner whether a person has accepted its invitation, and warns it if the link has
 // to be renewed.
 func (l *Links) Status(ctx context.Context, caller *hosted.Caller, p client.Person) (client.LinkStatus, error) {
-	subjects, err := l.Events.subjectsOf(caller, p)
+	subjects, err := l.Events.subjectsOf(ctx, caller, p)
 	if err != nil {
 		return client.LinkStatus{}, err
 	}

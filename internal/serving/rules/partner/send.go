@@ -39,7 +39,7 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 	}
 	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(client))
 	if err != nil {
-		return nil, e.explainSilence(err, issuer, domain)
+		return nil, e.awaitSecret(e.explainSilence(err, issuer, domain), issuer, domain)
 	}
 	if e.KeyStatus.Revoked(domain, signer.Keys[key].Fingerprint) {
 		return nil, refusal.New(refusal.Forbidden, replaceRevoked(issuer),
@@ -51,7 +51,7 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 	if from.Private && e.Private == nil {
 		return nil, errNoPrivateEvents
 	}
-	secrets, err := e.Service.Secrets(issuer, domain)
+	secrets, err := e.Service.Secrets(ctx, issuer, domain)
 	return &Sender{events: e, issuer: issuer, from: from, signer: signer, secrets: secrets, key: key}, err
 }
 

@@ -30,7 +30,7 @@ type Setup struct {
 // Begin is [Events.Begin] for a domain that the issuer has verified or is verifying. "" stands for the
 // verified one.
 func (s *Setup) Begin(
-	ctx context.Context, asker netip.Addr, issuer, domain string, chosen events.Visibility,
+	ctx context.Context, asker netip.Addr, issuer, domain string, chosen Beginning,
 ) (*client.EventKeys, error) {
 	if domain == "" || s.Events.Service == nil {
 		return s.Events.Begin(ctx, asker, issuer, chosen)
@@ -45,14 +45,17 @@ func (s *Setup) Begin(
 	if err := s.checkPending(ctx, issuer, domain); err != nil {
 		return nil, err
 	}
-	if chosen != events.Unchosen { // a choice of private events also applies to the issuer's other domains
+	if chosen.Visibility != events.Unchosen { // a choice of private events also applies to the issuer's other domains
 		return nil, refusal.New(refusal.Invalid, "leave visibility out, and choose it once the domain is verified",
 			"%s is not verified yet, so you cannot choose who sees its events", domain)
 	}
-	if err := s.Events.Service.Begin(ctx, issuer, domain, events.Unchosen); err != nil {
+	if err := s.Events.begin(ctx, issuer, domain, chosen); err != nil {
 		return nil, err
 	}
-	answer := s.Events.KnownKeys(issuer, domain)
+	answer, err := s.Events.KnownKeys(ctx, issuer, domain)
+	if err != nil {
+		return nil, err
+	}
 	answer.Next = "publish the key beside the record that proves the domain, and then have the node look for " +
 		"that record: POST /issuers/" + issuer + "/domain/check"
 	return answer, nil

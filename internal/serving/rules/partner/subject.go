@@ -1,6 +1,7 @@
 package partner
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"strings"
@@ -24,8 +25,8 @@ func parseSubject(text string) (string, error) {
 }
 
 // subjectOf returns the subject that a partner means. If it names a user, that is the first of subjectsOf.
-func (e *Events) subjectOf(caller *hosted.Caller, p client.Person) (string, error) {
-	subjects, err := e.subjectsOf(caller, p)
+func (e *Events) subjectOf(ctx context.Context, caller *hosted.Caller, p client.Person) (string, error) {
+	subjects, err := e.subjectsOf(ctx, caller, p)
 	if err != nil {
 		return "", err
 	}
@@ -34,7 +35,7 @@ func (e *Events) subjectOf(caller *hosted.Caller, p client.Person) (string, erro
 
 // subjectsOf returns the one subject that a partner names, or a user's subjects at the partner's present
 // and earlier domains. The node can derive those only from the secrets with which it has signed events.
-func (e *Events) subjectsOf(caller *hosted.Caller, p client.Person) ([]events.Subject, error) {
+func (e *Events) subjectsOf(ctx context.Context, caller *hosted.Caller, p client.Person) ([]events.Subject, error) {
 	switch {
 	case (p.Subject == "") == (p.User == ""):
 		return nil, refusal.New(refusal.Invalid, PersonHint, "the request must name exactly one person")
@@ -42,7 +43,7 @@ func (e *Events) subjectsOf(caller *hosted.Caller, p client.Person) ([]events.Su
 		subject, err := parseSubject(p.Subject)
 		return []events.Subject{{Domain: caller.Domain, Hash: subject}}, err
 	}
-	secrets, err := e.Service.Secrets(caller.Issuer, caller.Domain)
+	secrets, err := e.Service.Secrets(ctx, caller.Issuer, caller.Domain)
 	if err != nil {
 		return nil, err
 	}

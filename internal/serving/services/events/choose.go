@@ -15,8 +15,9 @@ type Publishes func(ctx context.Context, domain, fingerprint string) (bool, erro
 
 // Choose returns what signs for a domain of an issuer, and the place in its Keys of the key to sign
 // with: the newest one that the domain publishes. The first successful call makes the subject
-// secret final. Errors are those of [Service.Signer], a refusal with the code KEY_NOT_FOUND if the
-// domain publishes none of the keys, and that of publishes if none of them can be looked up.
+// secret final. Errors are those of [Service.Signer] and [Service.Use], a refusal with the code
+// KEY_NOT_FOUND if the domain publishes none of the keys, and that of publishes if none of them can be
+// looked up.
 func (s *Service) Choose(
 	ctx context.Context, issuer, domain string, publishes Publishes,
 ) (signer *Signer, key int, err error) {

@@ -39,6 +39,8 @@ type stored struct {
 	Visibility Visibility `json:"visibility,omitempty"`
 	// Used is set before the first event is signed. The secret stays from then on.
 	Used bool `json:"used,omitempty"`
+	// Choice is set if the issuer has chosen the secret.
+	Choice choice `json:"choice,omitempty"`
 }
 
 // storedKey is a signing key.

@@ -16,7 +16,9 @@
 //
 // A key can be replaced: the old one signs until the domain publishes the new one. The secret is
 // never replaced once an event was signed, since every user of the domain would get another subject.
-// A user has one subject at each of an issuer's domains (subjects.go).
+// A user has one subject at each of an issuer's domains (subjects.go). A domain that may have had a
+// secret elsewhere has to choose its secret first (secret.go). The journal of revocations brings a secret
+// back after a restore (journalledsecrets.go), and erased users move along with it (erasedusers.go).
 //
 // # API
 //
@@ -55,8 +57,12 @@ type Options struct {
 	MayCreate func() bool
 	Logger    *slog.Logger     // nil: silent
 	Now       func() time.Time // nil: time.Now
-	// Revocations records removed keys, so that a restore cannot bring them back; may be nil.
+	// Revocations records removed keys, secrets and erased users, so that they outlast a restore; may be nil.
 	Revocations *restore.Journal
+	// PastOf says what an issuer's domain has done before; nil: no domain has a past.
+	PastOf func(ctx context.Context, issuer, domain string) (Past, error)
+	// Erased keeps the erased users; nil: none are kept.
+	Erased ErasedUsers
 }
 
 // warnEvery is the shortest time between two log lines about the master key.
@@ -101,6 +107,10 @@ func Open(o Options) (*Service, error) {
 			return nil, fmt.Errorf("events: the document of %s: %w", issuer, err)
 		}
 	}
+	// This comes before any other change, which would write an outdated secret into the journal.
+	if _, err := s.recoverSecrets(context.Background()); err != nil {
+		return nil, fmt.Errorf("events: %w", err)
+	}
 	_ = s.TryKey() // the log has it
 	if err := s.reseal(); err != nil {
 		return nil, fmt.Errorf("events: %w", err)
@@ -141,6 +151,7 @@ func (s *Service) reseal() error {
 			}
 		}
 	}
+	s.options.Revocations.Compact()
 	s.options.Logger.Info("the keys for events are now sealed under the new master key, so they need only the first "+
 		"line of the key file",
 		"file", s.options.KeyFile)
@@ -307,6 +318,9 @@ func (s *Service) change(ctx context.Context, at place, edit func(*stored) error
 		return err
 	}
 	if err := s.recordRemovedKeys(ctx, s.stored(at), kept); err != nil {
+		return err
+	}
+	if err := s.recordSecret(ctx, at, s.stored(at), kept); err != nil {
 		return err
 	}
 	if err := s.options.Store.PutState(ctx, stateSpace, at.issuer, value); err != nil {

@@ -48,7 +48,7 @@ func sign(t *testing.T, s *events.Service) *protocol.Claim {
 	if err != nil {
 		t.Fatal(err)
 	}
-	secrets, err := s.Secrets(issuer, domain)
+	secrets, err := s.Secrets(t.Context(), issuer, domain)
 	if err != nil {
 		t.Fatal(err)
 	}

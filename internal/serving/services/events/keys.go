@@ -1,17 +1,12 @@
 package events
 
 import (
-	"bytes"
 	"context"
 	"crypto/ed25519"
-	"crypto/rand"
 	"crypto/x509"
-	"encoding/hex"
 	"encoding/pem"
 	"fmt"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
@@ -22,8 +17,6 @@ const (
 	// seconds.
 	keyLabel  = "_mir-key."
 	recordTTL = 300
-	// minSecret and maxSecret bound an imported secret, in bytes.
-	minSecret, maxSecret = 16, 1024
 )
 
 // Key is the public side of a signing key, with the TXT record that the domain publishes.
@@ -72,22 +65,6 @@ func (s *Service) begin(kept *stored, at place) error {
 		return err
 	}
 	return s.addKey(kept, at)
-}
-
-// newSecret returns a secret as `openssl rand -hex 32` makes it, so that it can be a file for
-// `mir subject`.
-func newSecret() string {
-	secret := make([]byte, 32)
-	_, _ = rand.Read(secret) // never fails: it crashes the program instead
-	return hex.EncodeToString(secret)
-}
-
-func (s *Service) sealSecret(kept *stored, at place, secret string) error {
-	sealer, err := s.master()
-	if err == nil {
-		kept.Secret = sealer.Seal([]byte(secret), at.bound("secret"))
-	}
-	return err
 }
 
 func (s *Service) addKey(kept *stored, at place) error {
@@ -190,15 +167,17 @@ func (s *Service) Noted(ctx context.Context, issuer, domain string, published ma
 // stays once it was used, so that people keep their subjects if the issuer begins again.
 func (s *Service) Withdraw(ctx context.Context, issuer string) error {
 	for _, domain := range s.Domains(issuer) {
-		err := s.change(ctx, place{issuer, domain}, func(kept *stored) error {
-			if kept.Keys, kept.Retired = nil, nil; !kept.Used {
-				kept.Secret = nil
-			}
-			return nil
-		})
-		if err != nil {
+		if err := s.change(ctx, place{issuer, domain}, withdraw); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+func withdraw(kept *stored) error {
+	kept.Keys, kept.Retired = nil, nil
+	if !kept.Used {
+		kept.Secret, kept.Choice = nil, ""
 	}
 	return nil
 }
@@ -219,46 +198,6 @@ func (s *Service) Export(issuer, domain string) ([]string, error) {
 		keys[i] = string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
 	}
 	return keys, nil
-}
-
-// ExportSecret returns the subject secret of a domain of an issuer.
-func (s *Service) ExportSecret(issuer, domain string) (string, error) {
-	at := place{issuer, domain}
-	kept := s.stored(at)
-	if kept == nil || len(kept.Secret) == 0 {
-		return "", noKey(refusal.NotFound, issuer, domain)
-	}
-	secret, err := s.unseal(kept.Secret, at, "secret")
-	return string(secret), err
-}
-
-// ImportSecret sets the subject secret, so that users have the subjects that the domain derived
-// before. It refuses another secret than the one that an event was signed with, unless the master key
-// does not open that one.
-func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret string) error {
-	secret = strings.TrimRight(secret, "\r\n") // as `mir subject` reads a file
-	if len(secret) < minSecret || len(secret) > maxSecret || !utf8.ValidString(secret) {
-		return refusal.New(refusal.Invalid,
-			"if the domain has signed claims, send the secret that it used, "+
-				"because a new one gives every user another subject; otherwise create one with `openssl rand -hex 32`",
-			"a subject secret must be %d to %d bytes of text", minSecret, maxSecret)
-	}
-	at := place{issuer, domain}
-	return s.change(ctx, at, func(kept *stored) error {
-		if kept.Used && len(kept.Secret) > 0 {
-			present, err := s.unseal(kept.Secret, at, "secret")
-			if err == nil && !bytes.Equal(present, []byte(secret)) {
-				return refusal.New(refusal.Forbidden,
-					"people would get different subjects, which would split their history; "+
-						"export the current secret with POST /issuers/"+issuer+"/events/subject-secret/export",
-					"events have been signed with a different subject secret")
-			}
-			if err == nil {
-				return nil
-			}
-		}
-		return s.sealSecret(kept, at, secret)
-	})
 }
 
 // CanWithdraw reports whether [Service.Withdraw] would delete anything of an issuer, for any domain.

@@ -34,9 +34,19 @@ func (s *Service) recordRemovedKeys(ctx context.Context, before, after *stored) 
 
 func (s *Service) removed(k storedKey) bool { return s.options.Revocations.State(k.name()) != "" }
 
-// ReapplyRevocations removes the signing keys that Options.Revocations says were withdrawn or
-// replaced, and returns for how many domains it did that. The errors are those of the store.
+// ReapplyRevocations brings back the secrets and the erased users that Options.Revocations has, and
+// removes the signing keys that it says were withdrawn or replaced. It returns the number of changes. The
+// errors are those of the store.
 func (s *Service) ReapplyRevocations(ctx context.Context) (changed int, _ error) {
+	secrets, err := s.recoverSecrets(ctx)
+	if err != nil {
+		return secrets, err
+	}
+	users, err := s.recoverErasedUsers(ctx)
+	changed = secrets + users
+	if err != nil {
+		return changed, err
+	}
 	s.mu.RLock()
 	documents := maps.Clone(s.documents)
 	s.mu.RUnlock()

@@ -102,8 +102,12 @@ func (s *Service) open(at place) (*Signer, error) {
 	return signer, nil
 }
 
-// Use takes down that events are being signed from now on, which makes the secret final.
+// Use takes down that events are being signed from now on, which makes the secret final. It returns
+// [ErrSecretNeeded] if the domain has yet to choose its secret.
 func (s *Service) Use(ctx context.Context, issuer, domain string) error {
+	if err := s.checkChosen(ctx, place{issuer, domain}); err != nil {
+		return err
+	}
 	return s.change(ctx, place{issuer, domain}, func(kept *stored) error {
 		if len(kept.Keys) == 0 {
 			return noKey(refusal.NotFound, issuer, domain)

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"context"
 	"slices"
 
 	"mirnode/protocol"
@@ -18,18 +19,22 @@ type secret struct {
 }
 
 // Secrets returns the secret of an issuer's present domain, if it has one, followed by those of the other
-// domains for which anything was signed. A nil Service has none. The error is a refusal of the kind
-// Unavailable if the master key opens none of them, or not that of the present domain.
-func (s *Service) Secrets(issuer, present string) (secrets Secrets, sealed error) {
+// domains whose secret is used or chosen. A nil Service has none. The error is a refusal of the kind
+// Unavailable if the master key opens none of them, or not that of the present domain. It is
+// [ErrSecretNeeded] if the present domain has yet to choose its secret.
+func (s *Service) Secrets(ctx context.Context, issuer, present string) (secrets Secrets, sealed error) {
 	if s == nil {
 		return nil, nil
+	}
+	if err := s.checkChosen(ctx, place{issuer, present}); err != nil {
+		return nil, err
 	}
 	earlier := slices.DeleteFunc(s.Domains(issuer), func(domain string) bool { return domain == present })
 	slices.Sort(earlier)
 	for _, domain := range slices.Insert(earlier, 0, present) {
 		at := place{issuer, domain}
 		kept := s.stored(at)
-		if kept == nil || len(kept.Secret) == 0 || !kept.Used && domain != present {
+		if kept == nil || len(kept.Secret) == 0 || (!kept.isSettled() && domain != present) {
 			continue
 		}
 		switch text, err := s.unseal(kept.Secret, at, "secret"); {

@@ -28,7 +28,7 @@ var types = []string{
 	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
 	client.FeedAssertionRevoked, client.FeedErasure, client.FeedLinkAccepted, client.FeedLinkEnded,
 	client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged, client.FeedKeyVouched,
-	client.FeedEventsLost, client.FeedDomainKeyReported, client.FeedDomainKeyRevoked,
+	client.FeedEventsLost, client.FeedEventsWaiting, client.FeedDomainKeyReported, client.FeedDomainKeyRevoked,
 }
 
 // Filter selects events. Tests and gaps pass every filter.
