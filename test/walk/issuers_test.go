@@ -237,7 +237,7 @@ func sendEvent(p *person, _ *member, args []string) error {
 }
 
 func (p *person) startEvents() error {
-	output, err := p.run("issuer events start --public")
+	output, err := p.run("issuer events start --public --new-secret")
 	if err != nil {
 		return err
 	}

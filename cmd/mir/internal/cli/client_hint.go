@@ -36,6 +36,7 @@ var commandOfRoute = map[string]string{ //nolint:gosec // the names of routes ar
 	"DELETE /issuers/*/events/key":                 "mir issuer events stop",
 	"POST /issuers/*/events/key/rotate":            "mir issuer events rotate",
 	"POST /issuers/*/events/subject-secret/export": "mir issuer events export-secret FILE",
+	"POST /issuers/*/events/subject-secret/import": "mir issuer events import-secret FILE",
 	"POST /issuers/*/keys":                         "mir issuer key new",
 	"POST /issuers/*/keys/challenge":               "mir issuer key new",
 	"POST /issuers/*/keys/*/revoke":                "mir issuer key revoke FINGERPRINT",
@@ -62,6 +63,7 @@ var rewordedHints = []struct {
 }{
 	{lazyregexp.New(`POST /issuers/\w+/api-keys with \{"label":"…","scopes":\["(\w+)"\]\}`),
 		"mir issuer api-key new --label TEXT --scope $1"},
+	{lazyregexp.New(`POST /issuers/\w+/events/key and \{"newSecret":true\}`), "mir issuer events start --new-secret"},
 	{lazyregexp.New(`^"" as the plan's name\b`), "none as the plan's name"},
 	{lazyregexp.New(`^use another key of the issuer, or have one made with this scope$`),
 		"use an API key that has the scope manage to create a key with this scope (mir issuer api-key new --scope " +

@@ -61,6 +61,7 @@ var repeatablePosts = []string{
 	"/assertions/*/revoke", "/assertions/*/supersede", "/assertions/*/content-code",
 	"/issuers/*/keys/challenge", "/issuers/*/keys/*/revoke", "/issuers/*/domain", "/issuers/*/domain/check",
 	"/issuers/*/events/key", "/issuers/*/events/key/export", "/issuers/*/events/subject-secret/export",
+	"/issuers/*/events/subject-secret/import",
 	"/issuers/*/runs/*/undo", "/issuers/*/events/runs/*/undo",
 	"/issuers/*/attention/dismiss", "/feed/acknowledge", "/webhooks/*/enable",
 	"/auth/device", "/auth/token", "/auth/logout",

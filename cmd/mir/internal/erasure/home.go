@@ -62,6 +62,9 @@ func summarise(cmd *cobra.Command, order client.ErasureOrder, status *client.Era
 	if foundNothing {
 		warnOfNoEvents(cmd, order)
 	}
+	if status.Warning != "" {
+		cli.Note(cmd, "warning: %s.", cli.Printable(status.Warning))
+	}
 	erased := amount.Count(status.ErasedPrivate, "private event")
 	switch {
 	case !status.Unlogged || len(status.EarlierDomains) > 0:
@@ -117,8 +120,8 @@ func joined(domains []client.ErasureStatus) client.ErasureStatus {
 
 // verdictOfAll fails if any domain's claims are left, and says how to erase them.
 func verdictOfAll(domains []client.ErasureStatus, home *cli.Client) error {
-	kept, commands := 0, []string{"Erase them with the key that signed them, which `mir issuer events stop` saves. " +
-		"The domain must still publish it. Otherwise ask the nodes' operators."}
+	kept, commands := 0, []string{"Erase them with the key that signed them, which `mir issuer events stop` and " +
+		"`mir issuer migrate` save. The domain must still publish it. Otherwise ask the nodes' operators."}
 	for _, d := range domains {
 		if d.Kept > 0 && d.Subject != "" {
 			kept += d.Kept

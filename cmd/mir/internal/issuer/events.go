@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,11 +12,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/atomicfile"
-	"mirnode/internal/base/secret"
 )
-
-// maxSubjectSecret bounds a file with a subject secret, in bytes.
-const maxSubjectSecret = 2 << 10
 
 // newEventsCommand returns `mir issuer events`.
 func newEventsCommand() *cobra.Command {
@@ -36,7 +33,8 @@ func newEventsStartCommand() *cobra.Command {
 		"The home signs what `mir events send` sends, once the domain publishes the record, and until it removes "+
 			"it.\n"+
 			"A key that your domain publishes can also sign statements about files.\n"+
-			"The command also creates the secret from which your users' subjects are derived: see export-secret.\n\n"+
+			"The command also creates the secret from which your users' subjects are derived: see export-secret.\n"+
+			"If the domain has public claims or has moved here, also run import-secret, or add --new-secret.\n\n"+
 			"Events are private unless you choose --public. Run the command again to change the choice for future\n"+
 			"events; the key stays the same.")
 	cmd.Flags().Bool(client.EventsPrivate, false,
@@ -44,24 +42,38 @@ func newEventsStartCommand() *cobra.Command {
 			"(the default)")
 	cmd.Flags().Bool(client.EventsPublic, false, "publish events at every node, where anybody can list them")
 	cmd.MarkFlagsMutuallyExclusive(client.EventsPrivate, client.EventsPublic)
+	addNewSecretFlag(cmd)
 	return cmd
 }
 
-// visibilityToSend returns the body of a request that starts events. Without a flag, it asks for private
+// eventsOrder is the body of a request that starts events.
+type eventsOrder struct {
+	Domain     string `json:"domain,omitempty"`
+	Visibility string `json:"visibility,omitempty"`
+	NewSecret  bool   `json:"newSecret,omitempty"`
+}
+
+// orderToStart returns the body of a request that starts events, or nil. Without a flag, it asks for private
 // events unless the home reports a choice, because an older home would publish them. The path is that of
 // the issuer.
-func visibilityToSend(cmd *cobra.Command, home *cli.Client, path string) (body any, _ error) {
-	choice := func(visibility string) any { return map[string]string{"visibility": visibility} }
+func orderToStart(cmd *cobra.Command, home *cli.Client, path string) (body any, _ error) {
+	order := eventsOrder{NewSecret: wantsNewSecret(cmd)}
 	for _, visibility := range []string{client.EventsPrivate, client.EventsPublic} {
 		if chosen, _ := cmd.Flags().GetBool(visibility); chosen {
-			return choice(visibility), nil
+			order.Visibility = visibility
+			return order, nil
 		}
 	}
 	before, _, err := cli.Get[client.EventKeys](home, path+"/events/key")
-	if err != nil || before.Visibility != "" && before.Warning == "" {
+	switch {
+	case err != nil:
 		return nil, err
+	case before.Visibility == "" || before.Warning != "":
+		order.Visibility = client.EventsPrivate
+	case !order.NewSecret:
+		return nil, nil //nolint:nilnil // the request needs no body
 	}
-	return choice(client.EventsPrivate), nil
+	return order, nil
 }
 
 // noteVisibility says who can see the issuer's future events.
@@ -103,7 +115,7 @@ func newEventKeysCommand(name, method, path, short, long string) *cobra.Command 
 			var body any
 			if name == "start" {
 				warnOfAnchoredKey(cmd, home, issuer)
-				if body, err = visibilityToSend(cmd, home, issuer); err != nil {
+				if body, err = orderToStart(cmd, home, issuer); err != nil {
 					return err
 				}
 			}
@@ -129,8 +141,21 @@ func printEventKeys(cmd *cobra.Command, home *cli.Client, answer *client.EventKe
 		}
 	}
 	noteVisibility(cmd, answer)
+	if answer.SecretState == client.SecretNeeded {
+		cli.Note(cmd, "warning: %s.", secretIsNeeded(answer.Domain))
+		if !slices.ContainsFunc(answer.Keys, isPublished) { // otherwise it is the next step
+			cli.Note(cmd, "%s", chooseSecretHint)
+		}
+	}
 	cli.Note(cmd, "Next: %s", cli.Suggested(cmd, withSendingKey(home, cli.InCommands(answer.Next))))
 	return nil
+}
+
+func isPublished(key client.EventKey) bool { return key.State == "published" }
+
+func secretIsNeeded(domain string) string {
+	return cli.Printable(domain) + " has public claims or has moved here, so the node accepts no events until you " +
+		"choose its subject secret"
 }
 
 // withSendingKey rewords the advice to send events if the API key in use cannot send them, as the first
@@ -150,48 +175,29 @@ func withSendingKey(home *cli.Client, next string) string {
 func newExportKeyCommand() *cobra.Command {
 	return newExportCommand("export-key", "the newest signing key",
 		"Whoever has it can sign for your domain. `mir claim sign --key FILE` reads it.",
-		func(_ *cobra.Command, home *cli.Client, issuer string) (string, error) {
-			answer, _, err := cli.Send[client.ExportedEventKeys](home, http.MethodPost, issuer+"/events/key/export",
-				nil)
-			if err != nil {
-				return "", err
-			}
-			if len(answer.PrivateKeys) == 0 {
-				return "", cli.WrongAnswer("it has no key")
-			}
-			return answer.PrivateKeys[len(answer.PrivateKeys)-1], nil
+		func(_ *cobra.Command, home *cli.Client, issuer, _ string) (string, error) {
+			return exportNewestKey(home, issuer)
 		})
 }
 
-func newExportSecretCommand() *cobra.Command {
-	cmd := newExportCommand("export-secret", "the subject secret",
-		"Whoever has it can find out which subject is which of your users. `mir subject --secret-file FILE` "+
-			"reads it.\nKeep a copy: without it, your users get other subjects if the node loses it.",
-		func(cmd *cobra.Command, home *cli.Client, issuer string) (string, error) {
-			var body any
-			if domain := cli.Flag(cmd, flagDomain); domain != "" {
-				domain, err := cli.DomainFlag(flagDomain, domain)
-				if err != nil {
-					return "", err
-				}
-				body = map[string]string{"domain": domain}
-			}
-			path := issuer + "/events/subject-secret/export"
-			answer, _, err := cli.Send[client.SubjectSecret](home, http.MethodPost, path, body)
-			if err != nil {
-				return "", err
-			}
-			return answer.Secret + "\n", nil
-		})
-	cmd.Flags().String(flagDomain, "", "a former domain of the issuer (default: its domain)")
-	return cmd
+// exportNewestKey returns the newest private key that signs an issuer's events, as PEM.
+func exportNewestKey(home *cli.Client, issuer string) (string, error) {
+	answer, _, err := cli.Send[client.ExportedEventKeys](home, http.MethodPost, "/issuers/"+issuer+"/events/key/export",
+		nil)
+	if err != nil {
+		return "", err
+	}
+	if len(answer.PrivateKeys) == 0 {
+		return "", cli.WrongAnswer("it has no key")
+	}
+	return answer.PrivateKeys[len(answer.PrivateKeys)-1], nil
 }
 
 const flagDomain = "domain"
 
 // newExportCommand returns a command that writes a secret to a new file.
 func newExportCommand(
-	name, what, long string, get func(cmd *cobra.Command, home *cli.Client, issuer string) (string, error),
+	name, what, long string, get func(cmd *cobra.Command, home *cli.Client, issuer, file string) (string, error),
 ) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: name + " FILE", Short: "Write " + what + " to a new file, which only its owner can read", Long: long,
@@ -200,11 +206,11 @@ func newExportCommand(
 			if err := checkFree(args[0]); err != nil {
 				return err
 			}
-			home, issuer, _, err := atHome(cmd, nil)
+			id, home, err := Home(cmd, true)
 			if err != nil {
 				return err
 			}
-			text, err := get(cmd, home, issuer)
+			text, err := get(cmd, home, id.IssuerID, args[0])
 			if err != nil {
 				return err
 			}
@@ -217,35 +223,6 @@ func newExportCommand(
 				return cli.PrintJSON(cmd, map[string]string{"file": args[0]})
 			}
 			return cli.Print(cmd, "%s is in %s\n", what, args[0])
-		},
-	}
-	AddIssuerFlags(cmd)
-	return cmd
-}
-
-func newImportSecretCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "import-secret FILE|-",
-		Short: "Derive subjects from your own secret, as you did before",
-		Long: "Use this if your domain has derived subjects with `mir subject --secret-file` or with its own\n" +
-			"program, so that your users keep their subjects. Run it before you send the first event. After\n" +
-			"that, the node refuses a different secret, because your users would get different subjects.",
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			home, issuer, _, err := atHome(cmd, nil)
-			if err != nil {
-				return err
-			}
-			data, err := cli.ReadInput(cmd, args[0], maxSubjectSecret)
-			if err != nil {
-				return secret.File(err) // the argument may be the secret itself
-			}
-			cli.WarnOfReaders(cmd, args[0])
-			body := map[string]string{"secret": strings.TrimRight(string(data), "\r\n")}
-			return cli.Show(home, http.MethodPost, issuer+"/events/subject-secret/import", body,
-				func(answer *client.ImportedSecret) error {
-					return cli.Print(cmd, "imported for %s\n", cli.Printable(answer.Domain))
-				})
 		},
 	}
 	AddIssuerFlags(cmd)

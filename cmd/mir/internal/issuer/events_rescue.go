@@ -4,7 +4,6 @@ import (
 	"crypto/ed25519"
 	"encoding/pem"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -18,26 +17,28 @@ import (
 	"mirnode/protocol"
 )
 
-// keyRescue saves what a shop needs to erase its public events, before its home forgets the keys.
+// keyRescue saves what a shop needs to erase its public events, before it stops them or leaves its home.
 type keyRescue struct {
 	cmd     *cobra.Command
 	id      *Identity
+	issuer  string
 	home    *cli.Client
 	present *client.EventKeys // of the verified domain; nil if the home has not shown them
+	moving  string            // the domain whose claims the next home is going to erase, or ""
 }
 
-// run returns nil only if every key is on disk. Its errors say what the user can do instead.
+// run returns nil only if every key is on disk.
 func (r *keyRescue) run() error {
 	keys, err := r.fetchKeys()
 	if err != nil {
-		return r.explain(err)
+		return err
 	}
 	var domains []string
 	byDomain := map[string][]client.ErasureKey{}
 	for _, key := range keys {
 		domain, err := protocol.ParseDomain(key.Domain) // it becomes part of a file's name
 		if err != nil {
-			return r.explain(cli.WrongAnswer("%q is not a domain", key.Domain))
+			return cli.WrongAnswer("%q is not a domain", key.Domain)
 		}
 		if !slices.Contains(domains, domain) {
 			domains = append(domains, domain)
@@ -46,13 +47,13 @@ func (r *keyRescue) run() error {
 	}
 	for _, domain := range domains {
 		if err := r.save(domain, byDomain[domain]); err != nil {
-			return r.explain(err)
+			return err
 		}
 	}
 	return nil
 }
 
-func (r *keyRescue) eventsPath() string { return "/issuers/" + r.id.IssuerID + "/events" }
+func (r *keyRescue) eventsPath() string { return "/issuers/" + r.issuer + "/events" }
 
 func (r *keyRescue) fetchKeys() ([]client.ErasureKey, error) {
 	answer, _, err := cli.Send[client.ExportedEventKeys](r.home, http.MethodPost, r.eventsPath()+"/key/export",
@@ -76,12 +77,11 @@ func (r *keyRescue) fetchFromOlderHome() (keys []client.ErasureKey, _ error) {
 	if len(r.present.Keys) == 0 {
 		return nil, nil
 	}
-	query := url.Values{"domain": {r.present.Domain}, "limit": {"1"}}
-	public, _, err := cli.Get[client.ClaimPage](r.home, "/claims?"+query.Encode())
+	published, err := hasPublicClaims(r.home, r.present.Domain)
 	if err != nil {
 		return nil, err
 	}
-	if r.present.Visibility == client.EventsPrivate && len(public.Claims) == 0 && public.NextCursor == "" {
+	if r.present.Visibility == client.EventsPrivate && !published {
 		return nil, nil
 	}
 	answer, _, err := cli.Send[client.ExportedEventKeys](r.home, http.MethodPost, r.eventsPath()+"/key/export", nil)
@@ -98,16 +98,26 @@ func (r *keyRescue) fetchFromOlderHome() (keys []client.ErasureKey, _ error) {
 	return keys, nil
 }
 
+func hasPublicClaims(node *cli.Client, domain string) (bool, error) {
+	query := url.Values{"domain": {domain}, "limit": {"1"}}
+	public, _, err := cli.Get[client.ClaimPage](node, "/claims?"+query.Encode())
+	if err != nil {
+		return false, err
+	}
+	return len(public.Claims) > 0 || public.NextCursor != "", nil
+}
+
 // save writes a domain's keys and its subject secret, and says how to erase with them.
 func (r *keyRescue) save(domain string, keys []client.ErasureKey) error {
-	name := fmt.Sprintf("events-%.200s", domain) // a domain can be longer than a file's name
+	name := eventsFileName(domain)
 	var files []string
 	best := len(keys) - 1 // the newest published key also erases what its predecessors have signed
 	for i, key := range keys {
-		fingerprint, err := fingerprintOfPEM(key.PrivateKey)
+		private, err := parseExportedKey(key.PrivateKey)
 		if err != nil {
 			return err
 		}
+		fingerprint := protocol.Fingerprint(private.Public().(ed25519.PublicKey))
 		file, err := r.id.keepSecret(name+"-"+fingerprint[:12], ".pem", []byte(key.PrivateKey))
 		if err != nil {
 			return err
@@ -117,7 +127,12 @@ func (r *keyRescue) save(domain string, keys []client.ErasureKey) error {
 			best = i
 		}
 	}
-	secretFile, err := r.saveSecret(domain, name)
+	if domain == r.moving {
+		cli.Note(r.cmd, "The keys of your public events are saved in %s. Keep them secret, and keep a copy.",
+			strings.Join(files, ", "))
+		return nil
+	}
+	secretFile, err := r.saveSecret(domain)
 	if err == nil {
 		files = append(files, secretFile)
 	} else { // the home keeps the secret, so this must not prevent the stop
@@ -135,23 +150,22 @@ func (r *keyRescue) save(domain string, keys []client.ErasureKey) error {
 	return nil
 }
 
-func (r *keyRescue) saveSecret(domain, name string) (file string, _ error) {
-	answer, _, err := cli.Send[client.SubjectSecret](r.home, http.MethodPost, r.eventsPath()+"/subject-secret/export",
-		map[string]string{"domain": domain})
+func (r *keyRescue) saveSecret(domain string) (file string, _ error) {
+	exported, err := exportSecret(r.home, r.issuer, domain)
 	if err != nil {
 		return "", err
 	}
-	return r.id.keepSecret(name, ".secret", []byte(answer.Secret+"\n"))
+	return r.id.keepSubjectSecret(domain, exported)
 }
 
-func fingerprintOfPEM(text string) (string, error) {
+func parseExportedKey(text string) (ed25519.PrivateKey, error) {
 	if block, _ := pem.Decode([]byte(text)); block != nil {
 		key, _ := pemfile.ParseKey(block, nil) // any failure has the same answer
 		if private, ok := key.(ed25519.PrivateKey); ok {
-			return protocol.Fingerprint(private.Public().(ed25519.PublicKey)), nil
+			return private, nil
 		}
 	}
-	return "", cli.WrongAnswer("it has exported something that is not a private key")
+	return nil, cli.WrongAnswer("it has exported something that is not a private key")
 }
 
 // explain says that nothing was deleted, and what the user can do. A refused API key would not have

@@ -24,7 +24,9 @@ func newEventsSetupCommand() *cobra.Command {
 			"this folder.\n\n" +
 			"Add both records to your DNS, and run the command again to check them. You can repeat it at any time.\n" +
 			"It never changes who can see your events, which are private unless you have chosen otherwise.\n\n" +
-			"The exit code is 1 if a check finds that a record is missing.",
+			"The command saves your subject secret beside the identity. After a move or a restore, it gives the node\n" +
+			"that secret and your erased users, and links the keys that `mir issuer migrate` has saved.\n\n" +
+			"The exit code is 1 if a check finds that a record is missing, or that you have to choose your secret.",
 		Example: "  mir issuer events setup shop.example --api-key-file owner.key --node https://mir.example.com\n" +
 			"  mir issuer events setup shop.example",
 		Args: cobra.ExactArgs(1),
@@ -37,6 +39,7 @@ func newEventsSetupCommand() *cobra.Command {
 		},
 	}
 	AddHomeFlags(cmd)
+	addNewSecretFlag(cmd)
 	cli.MarkOtherMeaning(cmd, cli.FlagAPIKeyFile) // later commands use the identity's own key
 	return cmd
 }
@@ -55,7 +58,7 @@ type shopSetup struct {
 }
 
 // run takes the steps in an order that makes it harmless to stop after any of them. The node answers a
-// repeated request for a record with the same record, and the identity is written last.
+// repeated request for a record with the same record, and the identity is written once it has both.
 func (s *shopSetup) run() error {
 	if err := s.connect(); err != nil {
 		return err
@@ -77,6 +80,10 @@ func (s *shopSetup) run() error {
 		err = s.saveIdentity()
 	}
 	if err != nil {
+		return err
+	}
+	err = s.keepSubjects()
+	if err := cmp.Or(s.printRecords(), err); err != nil {
 		return err
 	}
 	return s.report(isRepeat)
@@ -177,7 +184,8 @@ func (s *shopSetup) fetchRecords() (err error) {
 	if s.task, _, err = cli.Send[client.DomainTask](s.home, http.MethodPost, s.issuerPath()+"/domain", body); err != nil {
 		return err
 	}
-	s.keys, _, err = cli.Send[client.EventKeys](s.home, http.MethodPost, s.issuerPath()+"/events/key", body)
+	order := eventsOrder{Domain: s.domain, NewSecret: wantsNewSecret(s.cmd)}
+	s.keys, _, err = cli.Send[client.EventKeys](s.home, http.MethodPost, s.issuerPath()+"/events/key", order)
 	return err
 }
 
@@ -233,20 +241,28 @@ func (s *shopSetup) checkDomain() (err error) {
 	return err
 }
 
-func (s *shopSetup) isReady() bool {
-	return s.verified && slices.ContainsFunc(s.keys.Keys, func(k client.EventKey) bool { return k.State == "published" })
+func (s *shopSetup) hasRecords() bool {
+	return s.verified && slices.ContainsFunc(s.keys.Keys, isPublished)
 }
 
-// report prints the records as lines of a zone file, and says what is left to do.
+func (s *shopSetup) isReady() bool {
+	return s.hasRecords() && s.keys.SecretState != client.SecretNeeded
+}
+
+// report says what is left to do.
 func (s *shopSetup) report(isRepeat bool) error {
-	if err := s.printRecords(); err != nil {
-		return err
-	}
 	if s.id.HasVariableKey() {
 		cli.Note(s.cmd, "warning: %s is set, and takes precedence over the identity's API key at the node that it is for",
 			cli.EnvAPIKey)
 	}
 	again := "mir issuer events setup " + s.domain
+	if s.keys.SecretState == client.SecretNeeded {
+		if s.hasRecords() {
+			return cli.Rejected(cli.WithHint(secretIsNeeded(s.domain), chooseSecretHint))
+		}
+		cli.Note(s.cmd, "warning: %s.", secretIsNeeded(s.domain))
+		cli.Note(s.cmd, "%s", chooseSecretHint)
+	}
 	switch {
 	case s.isReady():
 		cli.Note(s.cmd, "%s is ready: it is verified, and it publishes the key for events.", s.domain)
@@ -266,6 +282,7 @@ func (s *shopSetup) report(isRepeat bool) error {
 	return cli.Rejected(cli.WithHint(s.domain+" is not ready: "+missing, advice+". To check again, run: "+again))
 }
 
+// printRecords prints the records as lines of a zone file.
 func (s *shopSetup) printRecords() error {
 	records := []string{s.task.Record}
 	for _, key := range s.keys.Keys {

@@ -43,8 +43,9 @@ func runEventsStop(cmd *cobra.Command, discard bool) error {
 		before = nil
 	}
 	if !discard {
-		if err := (&keyRescue{cmd: cmd, id: id, home: home, present: before}).run(); err != nil {
-			return err
+		rescue := &keyRescue{cmd: cmd, id: id, issuer: id.IssuerID, home: home, present: before}
+		if err := rescue.run(); err != nil {
+			return rescue.explain(err)
 		}
 	}
 	return cli.Show(home, http.MethodDelete, path, nil, func(*client.WithdrawnEvents) error {

@@ -29,6 +29,8 @@ func newMigrateCommand() *cobra.Command {
 			"The first run prints a TXT record. Add it to your DNS, keep the old record, and run the command again.\n" +
 			"Afterwards readers see one issuer with one history, and nothing that the old home logs speaks for you.\n" +
 			"A move cannot be undone, but you can move again.\n\n" +
+			"If the old home signs your events, the command first saves your subject secret, your erased users and\n" +
+			"the keys of your public events in the identity's folder. Run `mir issuer events setup` afterwards.\n\n" +
 			"The move keeps only what the new home has copied from the old one. If the old home or your receipts\n" +
 			"show more, the command waits for a minute, and then refuses to move. --log-size skips this check.\n\n" +
 			"Exit code 0: the issuer has moved. 1: the record is not in DNS yet, the new home is behind, or it\n" +
@@ -65,6 +67,8 @@ type migration struct {
 	id   *Identity
 	home *cli.Client // the new one
 	key  keyfile.SigningKey
+
+	isShop bool // the identity's folder has a subject secret for the new home
 }
 
 func (m *migration) run() (err error) {
@@ -93,9 +97,12 @@ func (m *migration) run() (err error) {
 		return err
 	}
 	if old.Issuer.Party() != m.move.To {
-		if err := m.signMove(old); err != nil {
-			return err
-		}
+		err = m.signMove(old)
+	} else {
+		err = m.packMovedShop(old)
+	}
+	if err != nil {
+		return err
 	}
 	if err := m.saveIdentity(); err != nil {
 		return err
@@ -108,6 +115,10 @@ func (m *migration) run() (err error) {
 	err = cli.Print(m.cmd, "moved   %s\nissuer  %s\nhome    %s\n", m.move.IssuerID, m.move.To, m.id.Node)
 	cli.Note(m.cmd, "Use the new ID wherever you sign. API keys, webhooks, private notes and your team do not move: "+
 		"set them up again at the new home.")
+	if m.isShop {
+		cli.Note(m.cmd, "Next, take your users' subjects there: %s",
+			cli.Suggested(m.cmd, "mir issuer events setup "+cmp.Or(m.move.Domain, "DOMAIN")))
+	}
 	return err
 }
 
@@ -134,6 +145,9 @@ func (m *migration) signMove(old *client.IssuerRecord) error {
 		return err
 	}
 	if err := m.chooseLog(record.Home); err != nil {
+		return err
+	}
+	if err := m.packShop(old, m.move.Domain); err != nil {
 		return err
 	}
 	for deadline := time.Now().Add(anchorWait); ; {

@@ -31,18 +31,27 @@ type originalLog struct {
 	tail []protocol.Kind // of the entries just before the end; nil if they are not known
 }
 
+// oldHome returns a client of the URL in the identity, without an API key.
+func (m *migration) oldHome() (*cli.Client, error) {
+	old, err := cli.NewClientOf(m.cmd, m.id.File.Node)
+	if err != nil {
+		return nil, err
+	}
+	old.HTTP.Timeout = oldHomeTimeout
+	old.Patience = 0 // it may be gone for good
+	return old, nil
+}
+
 // askOldHome reads the log at the URL in the identity, without the API key. It reports false if there
 // is no such URL or no usable answer.
 func (m *migration) askOldHome(held logEnd) (_ originalLog, answered bool) {
 	if m.id.File.IssuerID != m.move.IssuerID {
 		return originalLog{}, false
 	}
-	old, err := cli.NewClientOf(m.cmd, m.id.File.Node)
+	old, err := m.oldHome()
 	if err != nil {
 		return originalLog{}, false
 	}
-	old.HTTP.Timeout = oldHomeTimeout
-	old.Patience = 0 // it may be gone for good
 	end, err := newestLog(old, held.log.Domain)
 	if err != nil || end.before(held) { // a home that has lost data does not know where its log ends
 		return originalLog{}, false
