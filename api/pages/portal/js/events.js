@@ -3,7 +3,7 @@ import { element as make } from "../../js/dom.js";
 import { onFiles } from "../../js/files.js";
 import { newRunId, runHeaders } from "../../js/runs.js";
 import { define, refresh } from "./actions.js";
-import { ask, download, element, issuer, nodeTime, run, text } from "./common.js";
+import { ask, element, issuer, nodeTime, run, text } from "./common.js";
 import { form, open } from "./eventlist.js";
 import { sendList } from "./listupload.js";
 import { allowChecks, deferChecks, membersOf } from "./portal.js";
@@ -55,6 +55,7 @@ async function erase(asked) {
     said.push(text(status.unlogged && earlierDomains.length === 0 ? "do.erase.private" : "do.erase.also", erasedPrivate));
   }
   said.push(...await Promise.all(requests.map(follow)));
+  if (status.warning) said.push(text("do.erase.earlier"));
   if (status.kept > 0) throw new Error([text("do.erase.left", status.kept), ...said].join(" "));
   return said.join(" ");
 }
@@ -75,11 +76,6 @@ define({
     allowChecks();
     await refresh();
     return text(document.querySelector("[data-repeat]") ? "do.missing" : "do.event.ready");
-  },
-  async "save-secret"() {
-    const { domain, secret } = await ask("POST", `/issuers/${issuer}/events/subject-secret/export`);
-    download(`${domain}-subject-secret.txt`, `${secret}\n`);
-    return text("do.downloaded");
   },
 });
 
