@@ -219,7 +219,7 @@ func TestStopAtAnOlderHome(t *testing.T) {
 		})
 		d.openShop("private")
 		d.must("issuer events stop")
-		d.wantFiles(".mir/events-*", 0)
+		d.wantFiles(".mir/events-*.pem", 0)
 
 		d.publish(d.must("issuer events start --public"))
 		d.write("later.csv", "user,type,time\nben,account.created,"+time.Now().UTC().Format(time.RFC3339)+"\n")

@@ -212,7 +212,7 @@ func (r *row) addMark(erased *store.ErasedError, digest string) {
 }
 
 // findErased refuses the unanswered rows whose user has been erased since.
-func (s *Sender) findErased(_ context.Context, users []*user) error {
+func (s *Sender) findErased(ctx context.Context, users []*user) error {
 	for _, u := range users {
 		for _, r := range u.open {
 			for _, past := range u.pasts {
@@ -221,7 +221,7 @@ func (s *Sender) findErased(_ context.Context, users []*user) error {
 			}
 		}
 	}
-	return nil
+	return s.refuseListedUsers(ctx, users)
 }
 
 // refuse answers a row with an erasure, unless that is nil, or the row has an answer or follows another.

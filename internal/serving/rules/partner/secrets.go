@@ -95,21 +95,15 @@ func (e *Events) ExportSecret(ctx context.Context, issuer, domain, cursor string
 	return answer, err
 }
 
-// refuseErasedUsers refuses the rows whose users have been erased since, at this home or at an earlier
-// one. It returns the other rows.
-func (s *Sender) refuseErasedUsers(ctx context.Context, rows []*row) ([]*row, error) {
-	subjectsOf := func(i int) []events.Subject { return rows[i].user.subjects }
-	erased, err := s.events.Service.FindErased(ctx, s.issuer, s.secrets, len(rows), subjectsOf)
-	if err != nil || erased == nil {
-		return rows, err
-	}
-	var others []*row
-	for i, r := range rows {
-		if erasure := erased[i].Erasure(r.at); erasure != nil {
-			r.item.Err = erasure
-		} else {
-			others = append(others, r)
+// refuseListedUsers refuses the open rows that precede their user's erasure in the domain's list of erased
+// users. Only that list knows about erasures at earlier homes.
+func (s *Sender) refuseListedUsers(ctx context.Context, users []*user) error {
+	subjectsOf := func(i int) []events.Subject { return users[i].subjects }
+	erased, err := s.events.Service.FindErased(ctx, s.issuer, s.secrets, len(users), subjectsOf)
+	for i := range erased {
+		for _, r := range users[i].open {
+			r.refuse(erased[i].Erasure(r.at))
 		}
 	}
-	return others, nil
+	return err
 }
