@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/cluster"
 	"mirnode/internal/testkit/bubble"
 )
 
@@ -17,7 +18,10 @@ type merchant struct {
 }
 
 func startMerchant(t *testing.T) *merchant {
-	m := &merchant{editor: startEditor(t), domain: "herald.test"}
+	quick := []string{"--discovery-max-ttl=1s", "--discovery-default-ttl=1s", "--discovery-min-ttl=1s"}
+	w := startWorld(t, cluster.Options{Nodes: 2, Flags: func(int) []string { return quick }})
+	m := &merchant{editor: &editor{desk: desk{w, t.TempDir()}}, domain: "herald.test"}
+	m.setUp()
 	m.write("secret.txt", strings.Repeat("the shop's own secret ", 2)+"\n")
 	return m
 }
@@ -136,8 +140,8 @@ func TestAShopLeavesADeadHomeWithItsSecret(t *testing.T) {
 
 		// The new home waits until it gets the folder's copy.
 		m.publishKeys("issuer", "events", "start")
-		m.fails("choose its subject secret", "history", "--user", "ann")
-		m.setUpShop()
+		m.fails("choose its subject secret", "erasure", "request", "--user", "ann")
+		m.do("(?s)has imported.*is ready", "issuer", "events", "setup", m.domain)
 		m.wantSubject("ann", ann)
 		m.fails("no key that may erase 3 public claims", "erasure", "request", "--user", "ann")
 	})
