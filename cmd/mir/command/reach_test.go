@@ -65,7 +65,7 @@ var tour = []step{
 	{line: "erasure request $CLAIM --domain $DOMAIN --key domain.pem", keep: `ERASURE=\w*[0-9a-f]{64}`},
 	{line: "erasure status $ERASURE", public: true},
 
-	{line: "issuer events import-secret secret.txt", once: true},
+	{line: "issuer events import-secret secret.txt"},
 	{line: "issuer events start --private", dns: true},
 	{line: "issuer events show"},
 	{line: "issuer events setup $DOMAIN", once: true},

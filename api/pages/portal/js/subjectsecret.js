@@ -18,7 +18,7 @@ async function saveSecret() {
   const erased = page.erasedUsers ?? [];
   while (page.nextCursor) {
     page = await ask("POST", `${secretPath()}/export`, { cursor: page.nextCursor });
-    erased.push(...page.erasedUsers ?? []);
+    erased.push(...(page.erasedUsers ?? []));
   }
   const name = `${page.domain}-subject-secret.txt`;
   download(name, `${page.secret}\n`);
@@ -30,7 +30,9 @@ async function saveSecret() {
 /** Returns the users in a file, or none if no file is chosen. @param {File} file @returns {Promise<ErasedUser[]>} */
 async function erasedUsersIn(file) {
   if (file.name === "") return [];
-  const users = await textOf(file).then(JSON.parse).catch(() => null);
+  const users = await textOf(file)
+    .then(JSON.parse)
+    .catch(() => null);
   if (!Array.isArray(users)) throw new Error(text("do.secret.no-list"));
   return users;
 }
