@@ -15,8 +15,7 @@ import (
 
 // Releases before 1.0 kept a run of events as ranges of sequences ([privatedb.Part]), so undoing one took a
 // walk over all of the issuer's claims. A start makes that walk once, and moves the runs to the buckets of
-// teamruns.go. log.db keeps its version, because an earlier program ignores those buckets. Any runs that it
-// adds are moved at the next start.
+// teamruns.go.
 
 // movedAtOnce is about how many of the older rows one transaction moves.
 const movedAtOnce = 5000
