@@ -65,6 +65,8 @@ type AttentionItem struct {
 	Fingerprint string `json:"keyFingerprint,omitzero"`
 	Webhook     string `json:"webhookId,omitzero"`
 	Error       string `json:"error,omitzero"` // why the webhook's last delivery failed
+	// RepeatRemovals means that a restore may also have lost erasures and undos, which the issuer should repeat.
+	RepeatRemovals bool `json:"repeatRemovals,omitzero"`
 
 	Files     int        `json:"files,omitzero"`     // how many are concerned; counting stops at 100
 	MoreFiles bool       `json:"moreFiles,omitzero"` // there are more than Files

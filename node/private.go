@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"mirnode/internal/serving/rules/private"
+	"mirnode/internal/serving/services/feed"
 	"mirnode/internal/serving/services/history"
 )
 
@@ -36,10 +37,25 @@ func (p *parts) reportLostEvents(ctx context.Context, restore string) error {
 	if p.feed == nil || p.events == nil || p.revoking.journal.Review() == nil {
 		return nil
 	}
-	return p.feed.ReportRestore(restore, func(issuer, domain string) (bool, error) {
+	report := feed.Restore{ID: restore, LostRemovals: p.mayLackRemovals(ctx)}
+	return p.feed.ReportRestore(report, func(issuer, domain string) (bool, error) {
 		if p.events.KeepsPrivate(issuer, domain) {
 			return true, nil
 		}
 		return p.store.HasPrivate(ctx, issuer)
 	})
+}
+
+// mayLackRemovals reports whether the restore that awaits its review may have lost erasures or undos of private
+// events. It has not if either the journal or the log is complete, and both go back to the backup.
+func (p *parts) mayLackRemovals(ctx context.Context) bool {
+	review := p.revoking.journal.Review()
+	if review == nil {
+		return false
+	}
+	if !p.revoking.journal.KeptRemovalsAt(review.Since) {
+		return true
+	}
+	asksPeers := len(p.peerList.Domains()) > 0 && !p.config.Origin.StartAlone
+	return review.Incomplete && (!asksPeers || p.restoreEndedLog(ctx))
 }

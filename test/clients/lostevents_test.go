@@ -44,9 +44,12 @@ func TestARestoreAsksForPrivateEvents(t *testing.T) {
 	}
 
 	private, public := open("books.test", client.EventsPrivate), open("boots.test", client.EventsPublic)
+	books := exporter{t, private}
 	data, backup := s.Node(0).DataDir, t.TempDir()
+	books.send("nightly", []int{201}, purchase("4712", "09:00:00"))
 	restart(func() { s.Must(os.CopyFS(backup, os.DirFS(data))) })
 	s.Must(private.Sell(s.context(), "4711", 1))
+	books.undo(1)
 	check("before the restore", private, false)
 
 	restart(func() {
@@ -54,14 +57,25 @@ func TestARestoreAsksForPrivateEvents(t *testing.T) {
 	})
 	check("after the restore", private, true)
 	check("after the restore", public, false)
+	// Without peers, only the journal has the undo. It must leave what the run stores afterwards.
+	books.send("nightly", []int{201}, purchase("4712", "10:00:00"))
+	books.wantCounts("after the restore", map[string]uint64{"4712": 1})
+	books.wantRepeatRemovals(false)
 
 	later := open("bikes.test", client.EventsPrivate)
 	restart(func() {})
 	check("after a restart", private, true)
 	check("after a restart", later, false)
+	books.wantCounts("after a restart", map[string]uint64{"4712": 1})
 
 	_, err := private.Home.Dismiss(s.context(), private.ID, client.AttentionLostEvents, "0")
 	s.Must(err)
 	restart(func() {})
 	check("after the dismissal", private, false)
+
+	restart(func() {
+		s.Must(os.RemoveAll(data), os.Remove(data+".signed.revocations"), os.CopyFS(data, os.DirFS(backup)))
+		s.Must(s.SetFlags(0, "--origin-epoch=3"))
+	})
+	books.wantRepeatRemovals(true)
 }

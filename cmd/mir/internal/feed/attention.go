@@ -102,7 +102,11 @@ func describeItem(cmd *cobra.Command, item *client.AttentionItem) string {
 	case client.AttentionKeyLimit:
 		return "the issuer is running out of keys: move to a new issuer at this node with " + suggested("mir issuer migrate")
 	case client.AttentionLostEvents:
-		return "the node was restored: send your private events again, then run " + suggested("mir watch dismiss lost-events")
+		task := "send your private events again"
+		if item.RepeatRemovals {
+			task = "repeat your recent erasures and undos, and " + task
+		}
+		return "the node was restored: " + task + ", then run " + suggested("mir watch dismiss lost-events")
 	case client.AttentionWebhook:
 		return item.Webhook + ": " + item.Error
 	}

@@ -2,6 +2,7 @@ package restore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -26,6 +27,8 @@ var (
 	stopKey    = own.Key("stop")    // the time of the last mark that a clean stop wrote
 	doubtKey   = own.Key("doubt")   // the ID of the last restore that was incomplete
 	gapKey     = own.Key("gap")     // the latest time after which revocations may be missing
+	// removalsKey has the time of the first mark of a version that journals undos, and logs removals.
+	removalsKey = own.Key("removals")
 )
 
 // sync makes the file, the store and the memory agree. It concludes that the data was restored:
@@ -247,9 +250,20 @@ func (j *Journal) Stop(ctx context.Context) {
 // mark records the present time, so that a copy of the data from before is recognised even if
 // nothing has been revoked since. A mark that cannot be stored is left out.
 func (j *Journal) mark(ctx context.Context) {
-	if j.marked = j.o.Now(); !j.o.Follower {
-		_ = j.record(ctx, States{markKey: j.marked.UTC().Format(time.RFC3339Nano)}) // the store logs its faults
+	j.marked = j.o.Now()
+	if j.o.Follower {
+		return
 	}
+	now := j.marked.UTC().Format(time.RFC3339Nano)
+	states := States{markKey: now, removalsKey: cmp.Or(j.entries[removalsKey].State, now)}
+	_ = j.record(ctx, states) // the store logs its faults
+}
+
+// KeptRemovalsAt reports whether the node already kept all removals of private events, in this journal and in
+// its log, at a time such as [Review.Since].
+func (j *Journal) KeptRemovalsAt(at time.Time) bool {
+	since, err := time.Parse(time.RFC3339Nano, j.State(removalsKey))
+	return err == nil && !at.Before(since.Truncate(time.Second))
 }
 
 // RolledBack records a restore that put the file back together with the data, as a snapshot of the

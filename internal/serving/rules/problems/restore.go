@@ -52,6 +52,8 @@ var journalled = []reviewItem{
 	{withAccounts, "Removed passkeys and unlinked subjects. Ask their owners."},
 	{withIssuers, "Removed webhooks and withdrawn event keys. Ask their owners."},
 	{anyNode, "Unless peers return them: erased claims."},
+	{withIssuers, "Unless peers return them: erased private events and undone lists. The node tells shops if they " +
+		"have to repeat those."},
 	{withIssuers, "Unless peers return them: suspended issuers and revoked signing keys."},
 	{withIssuers, "Unless peers return them: revoked assertions, and denials. Ask the issuers to sign them again."},
 }
