@@ -53,18 +53,18 @@ func (c counter) Counts(ctx context.Context, subject string) (store.Counts, erro
 	if err != nil {
 		return public, err
 	}
-	published, err := c.published(ctx, public, owner, subject)
-	if err != nil {
-		return public, err
-	}
 	var all store.Counts
 	err = c.KeyHistory.Read(ctx, func(keys *keyhistory.Reader) error {
+		published, err := c.published(ctx, keys, public, owner, subject)
+		if err != nil {
+			return err
+		}
 		all = public
 		all.Owner, all.Counts = owner, slices.Clone(public.Counts)
 		signer := store.Signer{Domain: owner}
-		err := c.each(ctx, subject, func(r *store.Record, domain, typ string) {
+		err = c.each(ctx, subject, func(r *store.Record, domain, typ string) {
 			switch {
-			case published[r.IDHash]:
+			case published.Has(r):
 			case keys.Claim(r).Key.LoggedAfterEnd:
 				signer.Excluded++
 			default:
@@ -90,17 +90,21 @@ func (c counter) publicCounts(ctx context.Context, owner, subject string) (store
 	return held, err
 }
 
-// published returns the sigHashes of the owner's public claims about a subject. Anybody who was
-// shown a private event can submit its claim, and it must still count only once.
+// published returns the owner's public claims about a subject that count. Anybody who was shown a
+// private event can submit its claim, or the shop can sign it again, and it must still count only once.
 func (c counter) published(
-	ctx context.Context, public store.Counts, owner, subject string,
-) (sigHashes map[[32]byte]bool, err error) {
-	sigHashes = make(map[[32]byte]bool)
+	ctx context.Context, keys *keyhistory.Reader, public store.Counts, owner, subject string,
+) (claims keyhistory.Twins, err error) {
+	claims = make(keyhistory.Twins)
 	query := store.Query{Domain: owner, Subject: subject, Limit: store.MaxLimit}
 	for more := hasDomain(public, owner); more; more = err == nil && query.Cursor != "" {
-		query.Cursor, err = c.Store.Visit(ctx, query, func(r *store.Record) { sigHashes[r.IDHash] = true })
+		query.Cursor, err = c.Store.Visit(ctx, query, func(r *store.Record) {
+			if !keys.Claim(r).Key.LoggedAfterEnd {
+				claims.Add(r)
+			}
+		})
 	}
-	return sigHashes, err
+	return claims, err
 }
 
 func hasDomain(counts store.Counts, domain string) bool {

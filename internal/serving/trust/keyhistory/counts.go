@@ -10,13 +10,14 @@ import (
 )
 
 // Counts returns the counts of a subject without the claims that were logged after their key had
-// ended. The positions of the signers have the times that count. The error is the store's.
+// ended, and with [Twins] counted once. The positions of the signers have the times that count. The
+// error is the store's.
 func (h *History) Counts(ctx context.Context, subject string) (store.Counts, error) {
 	counts, err := h.Store.Counts(ctx, subject)
 	if err != nil {
 		return store.Counts{}, err
 	}
-	if counts.MoreSigners {
+	if counts.MoreSigners || mayHaveTwins(counts.Signers) {
 		return h.recount(ctx, subject)
 	}
 	for i := range counts.Signers {
@@ -56,18 +57,22 @@ func (h *History) judge(
 ) (counts store.Counts, err error) {
 	err = h.Read(ctx, func(r *Reader) (err error) {
 		domains := make(map[string]store.Signer)
+		counted := make(Twins)
 		counts, err = sum(func(record *store.Record) bool {
 			c := r.Claim(record)
 			s := domains[r.lastName.domain]
 			s.Domain = r.lastName.domain
+			isCounted := !c.Key.LoggedAfterEnd && counted.Add(record) // a late claim must not hide its twin
 			if c.Key.LoggedAfterEnd {
 				s.Excluded++
 			} else {
 				s.First.IngestedAt = keyend.Earliest(s.First.IngestedAt, c.LoggedAt)
+			}
+			if isCounted {
 				s.Last.IngestedAt = latest(s.Last.IngestedAt, c.LoggedAt)
 			}
 			domains[s.Domain] = s
-			return !c.Key.LoggedAfterEnd
+			return isCounted
 		})
 		counts.Signers, counts.MoreSigners = slices.Collect(maps.Values(domains)), false
 		return err
