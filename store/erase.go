@@ -223,7 +223,7 @@ func (e *erasing) erase(t *transaction, record *envelope.Decoded) error {
 		e.trace = ErasureTrace{
 			Reason: e.trace.Reason, Event: s.eventMark(claim), Domain: claim.Host(), Logged: record.First.Ingested,
 			Subject: s.subjectMark(claim.Subject), SubjectKey: s.indexKeys.Subject(claim.Subject),
-			Time: s.publicErasedTime(claim, &ErasedError{At: s.options.Now(), Reason: e.trace.Reason}),
+			Time: s.publicErasedTime(claim, record.First.Ingested, &ErasedError{At: s.options.Now(), Reason: e.trace.Reason}),
 		}
 	}
 	return t.erase(record, e.trace.Reason)

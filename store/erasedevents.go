@@ -184,7 +184,7 @@ func (t *transaction) remember(record protocol.Record, erased *ErasedError, seq 
 	if err := t.markErased(s.eventMark(claim), erased); err != nil {
 		return err
 	}
-	if err := t.keepErasedTime(s.publicErasedTime(claim, erased)); err != nil {
+	if err := t.keepErasedTime(s.publicErasedTime(claim, logged, erased)); err != nil {
 		return err
 	}
 	return t.keepOwner(s.subjectMark(claim.Subject), s.indexKeys.Subject(claim.Subject),

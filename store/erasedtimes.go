@@ -39,6 +39,7 @@ type erasedEvent struct {
 	Metadata string    `json:"metadata,omitzero"`
 	ErasedAt int64     `json:"erasedAt"` // Unix milliseconds
 	Reason   string    `json:"reason"`
+	Logged   int64     `json:"logged"` // Unix milliseconds
 }
 
 // ErasedTime is the encrypted row of an erased event, which any copy of this store can read. It is valid
@@ -64,11 +65,11 @@ func (s *Store) erasedTimeCipher(domain, subject string) cipher.AEAD {
 }
 
 // erasedTime returns the row of a claim. The row is empty if no shop's event can match the claim.
-func (s *Store) erasedTime(claim *protocol.Claim, erased *ErasedError) ErasedTime {
+func (s *Store) erasedTime(claim *protocol.Claim, logged int64, erased *ErasedError) ErasedTime {
 	traits, isEvent := eventtraits.Parse(claim.Metadata())
 	plain, err := json.Marshal(erasedEvent{
 		Type: strings.ToLower(claim.Type), At: claim.Time().UTC(), Metadata: string(traits.Metadata()),
-		ErasedAt: erased.At.UnixMilli(), Reason: erased.Reason,
+		ErasedAt: erased.At.UnixMilli(), Reason: erased.Reason, Logged: logged,
 	})
 	if !isEvent || err != nil {
 		return ErasedTime{}
@@ -81,7 +82,7 @@ func (s *Store) erasedTime(claim *protocol.Claim, erased *ErasedError) ErasedTim
 }
 
 // publicErasedTime is erasedTime for a public claim, whose user is erased by a request.
-func (s *Store) publicErasedTime(claim *protocol.Claim, erased *ErasedError) ErasedTime {
+func (s *Store) publicErasedTime(claim *protocol.Claim, logged int64, erased *ErasedError) ErasedTime {
 	covered := false
 	if s.options.UserErased != nil {
 		kv.Call(func() { covered = s.options.UserErased(claim) })
@@ -89,7 +90,7 @@ func (s *Store) publicErasedTime(claim *protocol.Claim, erased *ErasedError) Era
 	if covered {
 		return ErasedTime{}
 	}
-	return s.erasedTime(claim, erased)
+	return s.erasedTime(claim, logged, erased)
 }
 
 // keepErasedTime stores a row unless it is empty. An event's first row stays.
@@ -197,5 +198,6 @@ func openErasedTime(aead cipher.AEAD, key, row []byte) (_ PastErasure, ok bool) 
 	}
 	traits, ok := eventtraits.Parse([]byte(event.Metadata))
 	erasure := &ErasedError{Reason: event.Reason, At: time.UnixMilli(event.ErasedAt).UTC()}
-	return PastErasure{Type: event.Type, At: event.At, Traits: traits, Erasure: erasure}, ok
+	logged := time.UnixMilli(event.Logged).UTC()
+	return PastErasure{Type: event.Type, At: event.At, Traits: traits, Logged: logged, Erasure: erasure}, ok
 }

@@ -70,6 +70,7 @@ type PastErasure struct {
 	Type    string // in lower case
 	At      time.Time
 	Traits  eventtraits.Traits
+	Logged  time.Time // when its claim was first logged
 	Erasure *ErasedError
 }
 

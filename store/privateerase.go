@@ -106,7 +106,7 @@ func (s *Store) traceWithTime(db privatedb.DB, state privatedb.State, at time.Ti
 	}
 	trace.Domain = held.Host()
 	if claim, err := protocol.ParseClaim(held.Raw); err == nil {
-		trace.Time = s.erasedTime(claim, &ErasedError{Reason: privateReason, At: at})
+		trace.Time = s.erasedTime(claim, held.IngestedAt.UnixMilli(), &ErasedError{Reason: privateReason, At: at})
 	}
 	return trace
 }

@@ -128,7 +128,8 @@ func (s *Sender) readPasts(ctx context.Context, users []*user) error {
 		}
 		for _, past := range u.pasts {
 			for _, erased := range past.Erased {
-				c := newCandidate(erased.Type, stampOf(erased.At, erased.Traits.IsMinute), erased.Traits.Digest)
+				isMinute := erased.Traits.IsMinute || s.signer.PredatesTraits(erased.Logged)
+				c := newCandidate(erased.Type, stampOf(erased.At, isMinute), erased.Traits.Digest)
 				c.erased = erased.Erasure
 				u.candidates = append(u.candidates, c)
 			}
