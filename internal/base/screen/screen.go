@@ -49,6 +49,9 @@ var (
 
 // personal returns what kind of personal data a text has, or "".
 func personal(text string) string {
+	if isPlain(text) {
+		return ""
+	}
 	text = normaliseText(text)
 	for _, p := range patterns {
 		if p.found(text) {
@@ -56,6 +59,13 @@ func personal(text string) string {
 		}
 	}
 	return ""
+}
+
+// isPlain reports whether a text is a word or a hash, in which no pattern can find anything. Each event with
+// an ID has both, so this saves running the patterns twice for each row of an export.
+func isPlain(text string) bool {
+	const letters, hexDigits = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ", "0123456789abcdef"
+	return strings.Trim(text, letters) == "" || (len(text) >= 32 && strings.Trim(text, hexDigits) == "")
 }
 
 // lookAlikes maps typographic variants to ASCII characters.
