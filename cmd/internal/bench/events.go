@@ -34,6 +34,8 @@ type exportShape struct {
 	visibility string
 	orders     []order
 	earlier    []order // the orders that the shop has sent at two earlier domains
+	// baseline replaces the orders for the other build, because earlier releases refuse IDs. It may be nil.
+	baseline []order
 }
 
 // exportShapes returns the shapes of a size. Only the smallest size has them all, which keeps a run
@@ -41,6 +43,7 @@ type exportShape struct {
 func exportShapes(rows int, smallest bool) []exportShape {
 	shapes := []exportShape{
 		{name: sortedByTime, visibility: privateEvents, orders: ordersByTime(rows)},
+		{name: "with IDs", visibility: privateEvents, orders: withIDs(ordersByTime(rows)), baseline: ordersByTime(rows)},
 		{name: "by customer", visibility: privateEvents, orders: ordersByCustomer(rows)},
 	}
 	if !smallest {
@@ -113,6 +116,9 @@ type exportCosts struct{ fresh, known, earlier sendCost }
 
 // sendExport sends an export twice to a new node.
 func (w *suite) sendExport(ctx context.Context, b build, store string, shape exportShape) (c exportCosts, err error) {
+	if shape.baseline != nil && b != w.builds()[0] {
+		shape.orders = shape.baseline
+	}
 	s, err := w.openShop(ctx, b, store, shape.visibility)
 	if err != nil {
 		return c, err

@@ -11,6 +11,7 @@ import (
 type order struct {
 	customer int
 	at       time.Time
+	id       string // "" in an export without IDs
 }
 
 // ordersByTime returns a shop's orders, oldest first. There is one every five minutes, and a few of
@@ -48,11 +49,25 @@ func ordersOfOneCustomer(count int) []order {
 	return orders
 }
 
+// withIDs gives each order a number.
+func withIDs(orders []order) []order {
+	for i := range orders {
+		orders[i].id = fmt.Sprintf("order-%d", 100_000+i)
+	}
+	return orders
+}
+
 // exportOf returns the orders as CSV, in the form that `mir events send` reads without flags.
 func exportOf(orders []order) []byte {
-	export := []byte("userExternalId,eventType,occurredAt\n")
-	for _, o := range orders {
-		export = fmt.Appendf(export, "c%d,transaction.completed,%s\n", o.customer, o.at.Format(time.RFC3339))
+	export := []byte("userExternalId,eventType,occurredAt")
+	if orders[0].id != "" {
+		export = append(export, ",eventExternalId"...)
 	}
-	return export
+	for _, o := range orders {
+		export = fmt.Appendf(export, "\nc%d,transaction.completed,%s", o.customer, o.at.Format(time.RFC3339))
+		if o.id != "" {
+			export = fmt.Appendf(export, ",%s", o.id)
+		}
+	}
+	return append(export, '\n')
 }
