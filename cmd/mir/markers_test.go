@@ -127,8 +127,8 @@ func (m *marking) signFolderAndSite() {
 func (m *marking) sendEvents() {
 	const publish = ` | mir cluster publish $DOMAIN --dir "$CLUSTER" --record "$(cat)"` + "\n" +
 		`until mir issuer events show 2>&1 | grep 'published since' > /dev/null; do sleep 0.2; done`
-	const send = "mir events send zzexport.csv --api-key-file shop.key --columns user=zzcustomer,timestamp=zzpaid --type $DOMAIN:"
-	const export = "zzcustomer,zzpaid,zzcolumn\n%s,2026-01-16T09:00:00Z,zzaddress\n"
+	const send = "mir events send zzexport.csv --api-key-file shop.key --columns user=zzcustomer,timestamp=zzpaid,id=zzorder --type $DOMAIN:"
+	const export = "zzcustomer,zzpaid,zzcolumn,zzorder\n%s,2026-01-16T09:00:00Z,zzaddress,zzordernumber\n"
 	m.write("zzexport.csv", fmt.Sprintf(export, "zzstayinguser"), "secret.txt", strings.Repeat("zzsecret-", 8))
 	m.step(0, "mir issuer api-key new --label zzlabel --scope events --out shop.key", "")
 	m.step(0, "mir issuer events start --public"+publish, "")

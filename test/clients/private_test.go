@@ -26,7 +26,11 @@ import (
 	"mirnode/translog"
 )
 
-const privateDomain = "boots.test"
+const (
+	privateDomain = "boots.test"
+	// orderNumber is the shop's own ID for its events, which not even the home may keep.
+	orderNumber = "zzordernumber"
+)
 
 // TestPrivateEventsStayPrivate has a shop send private events, and a stranger who knows everything about one
 // of them try every route of the home and of a peer. It then erases a user and restores an older backup.
@@ -65,9 +69,9 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 	write := func(name, text string) { c.Must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)) }
 	send := func(want string, users ...string) {
 		t.Helper()
-		list := "userExternalId,eventType,occurredAt\n"
+		list := "userExternalId,eventType,occurredAt,eventExternalId\n"
 		for _, user := range users {
-			list += user + "," + privateDomain + ":slipper.bought,2026-01-02T03:04:05Z\n"
+			list += user + "," + privateDomain + ":slipper.bought,2026-01-02T03:04:05Z," + orderNumber + "\n"
 		}
 		write("events.csv", list)
 		mir(want, "events", "send", "events.csv")
@@ -124,7 +128,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 		fingerprint: claim.KeyFingerprint, receipt: event.Receipt,
 		known: guess{claim.ID(), claim.Subject, hex.EncodeToString(record[:]), claim.Type},
 	}
-	s.secrets = []string{"slipper", "2026-01-02T03", claim.Subject, claim.Sig, event.Salt, s.known.record, hex.EncodeToString(sigHash[:])}
+	s.secrets = []string{"slipper", orderNumber, "2026-01-02T03", claim.Subject, claim.Sig, event.Salt, s.known.record, hex.EncodeToString(sigHash[:])}
 	mirrored := func() {
 		t.Helper()
 		c.Await("the peer has processed the home's log", func(ctx context.Context) error {
@@ -169,6 +173,10 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 	c.Must(c.Stop(1))
 	searchFolder(t, c.Node(1).DataDir, secrets)
 	searchFolder(t, c.Node(1).LogFile, secrets)
+	c.Must(c.Stop(0))
+	for _, atHome := range []string{filepath.Dir(c.Node(0).DataDir), c.Node(0).LogFile, beforeErasure} {
+		searchFolder(t, atHome, []string{orderNumber})
+	}
 }
 
 // searchFolder fails the test if a file contains one of the secrets in any form, or if there are no files.

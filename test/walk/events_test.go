@@ -151,7 +151,11 @@ func (s *seller) sendList() {
 	orders, events := make([]order, 1+s.random.IntN(12)), []client.Event{}
 	for i := range orders {
 		orders[i] = pick(s.random, s.orders)
-		events = append(events, s.eventOf(orders[i]))
+		if first := slices.Index(orders, orders[i]); first < i { // at another precision it would be another event
+			events = append(events, events[first])
+		} else {
+			events = append(events, s.eventOf(orders[i]))
+		}
 	}
 	want := s.want.send(orders, s.public, true)
 	options := client.SubmitOptions{NoReceipts: s.random.IntN(2) == 0}
@@ -243,7 +247,7 @@ func (s *seller) backUp() {
 	clear(s.runIDs)
 }
 
-// restore is followed by undoing again the runs that it has brought back, as the manual says.
+// restore brings back no run that has been undone.
 func (s *seller) restore() {
 	s.must(restore(s.home, nil))
 	time.Sleep(2 * onePoll)
@@ -253,7 +257,7 @@ func (s *seller) restore() {
 		if run > s.want.runs {
 			delete(s.runIDs, run)
 		} else {
-			s.undoRun(run)
+			s.want.undo(run)
 		}
 	}
 }
