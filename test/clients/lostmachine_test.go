@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -172,6 +173,17 @@ func (h home) wantErasedTimes(when string, want int) {
 	}
 }
 
+func (h home) wantInAccessLog(when, subject string, want bool) {
+	h.t.Helper()
+	body, err := h.Operator(0).AuditRows(h.context(), nil)
+	h.Must(err)
+	rows, err := io.ReadAll(body)
+	h.Must(err, body.Close())
+	if got := strings.Contains(string(rows), subject); got != want {
+		h.t.Errorf("%s, the access log has the subject: %t, want %t", when, got, want)
+	}
+}
+
 func TestRemovalsOutlastALostMachine(t *testing.T) {
 	t.Parallel()
 	onBothStores(t, 2, func(t *testing.T, h home) {
@@ -183,6 +195,9 @@ func TestRemovalsOutlastALostMachine(t *testing.T) {
 			purchase("partly", "08:00:01.250"), purchase("partly", "08:30:02.250"),
 			purchase("erased", "08:00:03"), purchase("erased", "08:30:04"))
 		shop.send("nightly", []int{201, 201}, purchase("stays", "09:00:05"), purchase("stays", "11:00:06"))
+		history, err := shop.Home.History(h.context(), client.Person{User: "erased"})
+		h.Must(err)
+		h.wantInAccessLog("before the erasure", history.Subject, true)
 		backup := regexp.MustCompile(`(?m)^/.*`).FindString(h.operate("backup", t.TempDir(), "--operator", h.Node(0).Operator))
 
 		// One row of the undone list was right, so it must count as new after the restore.
@@ -219,6 +234,7 @@ func TestRemovalsOutlastALostMachine(t *testing.T) {
 			purchase("stays", "10:00:05"), purchase("stays", "11:00:06"),
 		}
 		shop.send("nightly", []int{410, 200, 410, 410, 410, 410, 201, 201}, export...)
+		h.wantInAccessLog("after the restore", history.Subject, false)
 		shop.wantCounts("after the restore", counts)
 		shop.wantRepeatRemovals(false)
 		h.wantErasedTimes("after the restore", 1) // the backup lacks the other event
