@@ -65,7 +65,8 @@ func (a *API) exportSubjectSecret(c *gin.Context, id string) (any, error) {
 type secretExport struct{ domain, cursor string }
 
 func decodeSecretExport(document []byte) (order secretExport, err error) {
-	const hint = `send an empty body, or {"domain":"…"} for a former domain, or {"cursor":"…"} for further erased users`
+	const hint = `send an empty body, or {"domain":"…"} for a former domain, ` +
+		`or {"cursor":"…"} for further erased users`
 	if len(document) > 0 {
 		err = wire.ReadShape(document, wire.IssuerLimits, hint, wire.Shape{
 			{Name: "domain", Take: wire.TakeText(&order.domain)},

@@ -191,8 +191,8 @@ func newImportSecretCommand() *cobra.Command {
 		Long: "Use this if your domain has derived subjects with `mir subject --secret-file`, with its own program\n" +
 			"or at another home, so that your users keep their subjects. Run it before you send the first event.\n" +
 			"After that, the node refuses a different secret, because your users would get different subjects.\n\n" +
-			"The command also imports the erased users in FILE" + erasedSuffix + ", which export-secret writes. It keeps a\n" +
-			"copy of both in the identity's folder.",
+			"The command also imports the erased users in FILE" + erasedSuffix + ", which export-secret writes.\n" +
+			"It keeps a copy of both in the identity's folder.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runImportSecret(cmd, args[0]) },
 	}

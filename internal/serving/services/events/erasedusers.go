@@ -18,7 +18,9 @@ import (
 
 // ErasedUsers is the part of a *store.Store that keeps erased users.
 type ErasedUsers interface {
-	ErasedUsers(ctx context.Context, issuer, domain string, after *store.UserDigest, limit int) ([]store.UserErasure, error)
+	ErasedUsers(
+		ctx context.Context, issuer, domain string, after *store.UserDigest, limit int,
+	) ([]store.UserErasure, error)
 	FindErasedUsers(ctx context.Context, issuer, domain string, digests []store.UserDigest) ([]store.UserErasure, error)
 	AddErasedUsers(ctx context.Context, issuer, domain string, users []store.UserErasure) error
 }
@@ -137,7 +139,8 @@ func (s *Service) ImportErased(ctx context.Context, issuer, domain string, sent 
 			return refusal.New(refusal.Invalid, "send the erased users as the export of the secret has returned them",
 				"erasedUsers[%d] needs a digest of 32 hex digits, and the time of the erasure", i)
 		}
-		users[i] = store.UserErasure{Digest: digest, At: time.UnixMilli(min(user.ErasedAt.UnixMilli(), now.UnixMilli())).UTC()}
+		erasedAt := min(user.ErasedAt.UnixMilli(), now.UnixMilli())
+		users[i] = store.UserErasure{Digest: digest, At: time.UnixMilli(erasedAt).UTC()}
 	}
 	_, err := s.mergeErased(ctx, place{issuer, domain}, users)
 	return err
