@@ -154,6 +154,12 @@ func aCustomerComesAndGoes(w *world) {
 	w.link(customer{"frank", w.peer.domain, "herald"}, checksTheAccount)
 	w.send(w.desk(herald), http.MethodPost, "/issuers/"+herald.ID+"/events/erase", client.ErasureOrder{User: "erin"}, nil)
 
+	// The Herald also sends a wrong list, and undoes it.
+	const run = "run_00000000000000000000000000000001"
+	wrong := client.Event{UserExternalID: "frank", Type: "account.created", OccurredAt: w.timestamp()}
+	w.send(w.desk(herald).InRun(run, ""), http.MethodPost, "/events", wrong, nil)
+	w.send(w.desk(herald), http.MethodPost, "/issuers/"+herald.ID+"/runs/"+run+"/undo", nil, nil)
+
 	w.claim(w.home, herald.Domain, herald.Key, "bob", "carol")
 	request, err := protocol.ErasureRequestDraft{
 		Domain: herald.Domain, Network: protocol.Development, Subject: protocol.Subject(herald.Domain, "bob"),
