@@ -66,7 +66,7 @@ func openShop(t *testing.T, nodes *clustertest.Cluster, domain string) *shop {
 	nodes.Must(err)
 	s.verifyDomain(nodes, domain)
 	var events client.EventKeys
-	nodes.Must(json.Unmarshal(s.post("/issuers/"+s.id+"/events/key", []byte(`{"visibility":"public"}`), http.StatusOK), &events))
+	nodes.Must(json.Unmarshal(s.post("/issuers/"+s.id+"/events/key", []byte(`{"visibility":"public","newSecret":true}`), http.StatusOK), &events))
 	eventKey, _, err := protocol.ParseKeyRecord(events.Keys[0].Value)
 	nodes.Must(err)
 	s.publish(eventKey)

@@ -52,7 +52,7 @@ func testPackage(t *testing.T, nodes *clustertest.Cluster) {
 	var events struct{ Keys []struct{ Value string } }
 	var made struct{ APIKey string }
 	nodes.Must(
-		json.Unmarshal(shop.post("/issuers/"+shop.id+"/events/key", []byte(`{"visibility":"public"}`), http.StatusOK), &events),
+		json.Unmarshal(shop.post("/issuers/"+shop.id+"/events/key", []byte(`{"visibility":"public","newSecret":true}`), http.StatusOK), &events),
 		json.Unmarshal(shop.post("/issuers/"+shop.id+"/api-keys",
 			[]byte(`{"label":"package","scopes":["manage","write","lookup","claims","events","history"]}`), http.StatusCreated), &made))
 	eventKey, _, err := protocol.ParseKeyRecord(events.Keys[0].Value)
