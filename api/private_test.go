@@ -1,10 +1,13 @@
 package api_test
 
 import (
+	"crypto/ed25519"
+	"encoding/base64"
 	"strings"
 	"testing"
 
 	"mirnode/client"
+	"mirnode/protocol"
 )
 
 // chooses sets the visibility of the seller's future events.
@@ -117,6 +120,17 @@ func TestWhoSeesPrivateEvents(t *testing.T) {
 	counts("both are private", 0)
 	expect(t, p.post(t, "/claims", string(hers.Claim)), 201, `"duplicate":false`)
 	counts("somebody has published one", 1)
+
+	// The shop signs the other event again, with a key of its own.
+	public, key, err := ed25519.GenerateKey(nil)
+	must(t, err)
+	shop.publishes(t, append(shop.eventKeys(t, "GET", ""),
+		map[string]any{"value": "mir-key=" + base64.RawURLEncoding.EncodeToString(public)})...)
+	draft := protocol.Draft{Type: "mir.transaction.refunded", Domain: shop.domain, Subject: link.Subject, Timestamp: at}
+	twin, err := draft.Sign(key)
+	must(t, err)
+	expect(t, p.post(t, "/claims", string(twin.Raw())), 201, `"duplicate":false`)
+	counts("another key has signed the other", 2)
 }
 
 // newPrivateEvent returns the ID of a private event of a user, and leaves the issuer's events public.

@@ -3,7 +3,9 @@ package events_test
 import (
 	"bytes"
 	"path/filepath"
+	"regexp"
 	"testing"
+	"time"
 
 	"mirnode/internal/serving/moderation/restore/restoretest"
 	"mirnode/internal/serving/services/events"
@@ -59,5 +61,31 @@ func TestTheDefaultIsStored(t *testing.T) {
 	kept[issuer] = bytes.Replace(kept[issuer], []byte(member), nil, 1)
 	if _, err := events.Open(options); err != nil || !bytes.Contains(kept[issuer], []byte(member)) {
 		t.Errorf("Open left %s (%v), want %s in it", kept[issuer], err, member)
+	}
+}
+
+// Earlier programs did not mark the times that lack seconds, so the first start after them saves its time.
+func TestTheMomentOfTheUpgradeIsStored(t *testing.T) {
+	kept := state{}
+	now := time.Date(2026, time.March, 1, 9, 0, 0, 0, time.UTC)
+	options := events.Options{Store: kept, KeyFile: filepath.Join(t.TempDir(), "master"), Now: func() time.Time { return now }}
+	s, err := events.Open(options)
+	if err == nil {
+		err = s.Begin(t.Context(), issuer, domain, events.Unchosen)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	kept[issuer] = regexp.MustCompile(`,"traitsSince":"[^"]*"`).ReplaceAll(kept[issuer], nil)
+	upgrade := now.Add(time.Hour)
+	for start := range 2 {
+		now = now.Add(time.Hour)
+		if s, err = events.Open(options); err != nil {
+			t.Fatal(err)
+		}
+		signer, err := s.Signer(issuer, domain)
+		if err != nil || !signer.PredatesTraits(upgrade.Add(-time.Millisecond)) || signer.PredatesTraits(upgrade) {
+			t.Errorf("start %d left %s (%v), want the upgrade at %s", start+1, kept[issuer], err, upgrade)
+		}
 	}
 }
