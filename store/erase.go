@@ -240,11 +240,11 @@ func (s *Store) submitErasure(ctx context.Context, r *request, e *erasing) error
 
 // RepeatErasure erases a record again in a restored copy of the store that made the trace. As after
 // the first erasure, the event cannot come back under another key, and the subject keeps its owner.
-// The errors are those of EraseMirrored.
+// It leaves no [ErasedTime], which [Store.RepeatErasedTimes] brings back. The errors are those of EraseMirrored.
 func (s *Store) RepeatErasure(ctx context.Context, record [32]byte, trace ErasureTrace) error {
 	if len(trace.Event) > 0 { // first, because callers repeat only the erasures that are missing
 		err := s.mirrorWork(ctx, len(trace.Reason), func(t *transaction) (refused, failed error) {
-			if err := t.markErased(trace.Event, &ErasedError{At: s.options.Now(), Reason: trace.Reason}); err != nil {
+			if _, err := t.markErased(trace.Event, &ErasedError{At: s.options.Now(), Reason: trace.Reason}); err != nil {
 				return nil, err
 			}
 			return nil, t.keepOwner(trace.Subject, trace.SubjectKey,

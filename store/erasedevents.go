@@ -181,24 +181,26 @@ func (t *transaction) remember(record protocol.Record, erased *ErasedError, seq 
 		return nil
 	}
 	s := t.store
-	if err := t.markErased(s.eventMark(claim), erased); err != nil {
-		return err
+	isFirst, err := t.markErased(s.eventMark(claim), erased)
+	// Only the first erasure leaves a time, because the erasure of the user may have deleted that since.
+	if err == nil && isFirst {
+		err = t.keepErasedTime(s.publicErasedTime(claim, logged, erased))
 	}
-	if err := t.keepErasedTime(s.publicErasedTime(claim, logged, erased)); err != nil {
+	if err != nil {
 		return err
 	}
 	return t.keepOwner(s.subjectMark(claim.Subject), s.indexKeys.Subject(claim.Subject),
 		tally.Arrival{Domain: claim.Host(), Seq: seq, Logged: logged})
 }
 
-// markErased stores the mark of an erased event. The first reason stays.
-func (t *transaction) markErased(mark []byte, erased *ErasedError) error {
+// markErased stores the mark of an erased event, and reports whether it is new. The first reason stays.
+func (t *transaction) markErased(mark []byte, erased *ErasedError) (isFirst bool, _ error) {
 	bucket, err := t.tx.CreateBucket(erasedEventsBucket)
 	if err != nil || bucket.Get(mark) != nil {
-		return err
+		return false, err
 	}
 	t.changed = true
-	return bucket.Put(mark, encodeTombstone(erased))
+	return true, bucket.Put(mark, encodeTombstone(erased))
 }
 
 // rememberUnheld is remember for a claim that has a tombstone. It counts as arriving now, and it was

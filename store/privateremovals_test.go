@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"testing"
@@ -43,6 +44,31 @@ func TestAnErasedEventKeepsItsTimeUntilItsUserIsErased(t *testing.T) {
 		if got := erasedTimes(t, s, "shop.example", i+1); got != nil {
 			t.Errorf("after its user's erasure, claim %d has left the times %v, want none", i, got)
 		}
+	}
+}
+
+// A restored copy lacks the request that has erased the user, so only the journal knows which times may stay.
+func TestARepeatedErasureLeavesNoTimeOfItsOwn(t *testing.T) {
+	ctx, dir, restoredDir, claims := t.Context(), t.TempDir(), t.TempDir(), purchases(t, 1)
+	var trace store.ErasureTrace
+	options := withLog(store.Options{Erased: func(_ context.Context, _ [32]byte, made store.ErasureTrace) error {
+		trace = made
+		return nil
+	}})
+	s := open(t, dir, options)
+	succeed(t, only(s.AppendClaims(ctx, claims)), s.Close())
+	copyOf(t, dir, restoredDir)
+	s = open(t, dir, options)
+	succeed(t, s.EraseClaim(ctx, claims[0].Claim.SigHash(), "asked for", nil), s.Close())
+
+	restored := open(t, restoredDir, withLog(store.Options{}))
+	succeed(t, restored.RepeatErasure(ctx, claims[0].Claim.RecordHash(), trace))
+	if got := erasedTimes(t, restored, "shop.example", 1); got != nil {
+		t.Errorf("the repeated erasure has left the times %v, want none", got)
+	}
+	succeed(t, restored.RepeatErasedTimes(ctx, []store.ErasedTime{trace.Time}))
+	if got := erasedTimes(t, restored, "shop.example", 1); len(got) != 1 {
+		t.Errorf("with the journal's row, the event has the times %v, want one", got)
 	}
 }
 
