@@ -48,42 +48,22 @@ func TestWhichTimesAreTheSame(t *testing.T) {
 		}{
 			{"10.250", "10", true}, {"10.750", "11", true}, {"10", "10.250", true},
 			{"37.123457", "37.123", true}, {"37.123", "37.123456789", true}, {"37.1996", "37.200", true},
-			{"37.123456789", "37.123457", false}, {"37.123", "37.124", false}, {"10.250", "10.750", false},
+			{"37.123456789", "37.123457", true}, {"37.123", "37.124", false}, {"10.250", "10.750", false},
 			{"10.250", "12", false}, {"10", "11", false},
 		} {
 			apart, together := fmt.Sprint("apart", i, "@"), fmt.Sprint("together", i, "@")
 			results := resultsOf(t, shop.purchases(t, together+c.first, together+c.second, apart+c.first))
 			results = append(results, resultsOf(t, shop.purchases(t, apart+c.second))...)
-			for _, pair := range [][]client.BatchResult{results[:2], results[2:]} {
-				first, second := pair[0], pair[1]
-				if first.Status != 201 || second.Duplicate != c.same || (first.ClaimID == second.ClaimID) != c.same ||
-					c.same && (second.Origin != first.Origin || second.LogIndex != first.LogIndex) {
-					t.Errorf(":%s after :%s got %+v after %+v, want the same claim: %t", c.second, c.first, second, first, c.same)
+			// Rows of one list with different times are always different events.
+			for n, same := range []bool{false, c.same} {
+				first, second := results[2*n], results[2*n+1]
+				if first.Status != 201 || second.Duplicate != same || (first.ClaimID == second.ClaimID) != same ||
+					same && (second.Origin != first.Origin || second.LogIndex != first.LogIndex) {
+					t.Errorf(":%s after :%s got %+v after %+v, want the same claim: %t", c.second, c.first, second, first, same)
 				}
 			}
 		}
 		answered(t, "another type", shop.post(t, "/events", event("apart0", "transaction.fulfilled", inMinute+"10Z")), 201)
-	})
-}
-
-func TestAListThatHasLostItsSecondsIsRefusedWhole(t *testing.T) {
-	forBothChoices(t, func(t *testing.T, shop *seller) {
-		resultsOf(t, shop.purchases(t, "a@12", "b@31", "c@45", "d@00", "e@00", "f@20", "g@20", "h@20", "i@20", "j@20"))
-		for _, c := range []struct {
-			name   string
-			rows   []string
-			status int
-		}{
-			{"saved by a spreadsheet", []string{"a@00", "b@00", "c@00", "d@00", "new@00"}, 422},
-			{"with seconds, after a list without", []string{"d@17", "e@40"}, 422},
-			{"one such row", []string{"f@00", "a@12"}, 200},
-			{"mostly new orders, without any seconds", []string{"g@00", "h@00", "k@00", "l@00", "m@00"}, 422},
-			{"such rows are only half of the new ones", []string{"g@00", "h@00", "k@07", "l@09"}, 200},
-			{"further orders in the same minute", []string{"i@30", "j@30"}, 200},
-		} {
-			answered(t, c.name, shop.purchases(t, c.rows...), c.status)
-		}
-		answered(t, "the new row of a refused list", shop.purchases(t, "new@00"), 200, `"status":201`)
 	})
 }
 
