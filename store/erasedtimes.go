@@ -77,6 +77,7 @@ func (s *Store) erasedTime(claim *protocol.Claim, logged int64, erased *ErasedEr
 	event := s.privateEvent(claim)
 	later := max(claim.Time().UnixMilli(), erased.At.UnixMilli())
 	header := slices.Concat(s.userMark(claim.Host())[:domainMarkBytes], dbfile.Number(uint64(later)))
+	//nolint:gosec // the cipher draws its own nonce
 	sealed := s.erasedTimeCipher(claim.Host(), claim.Subject).Seal(header, nil, plain, event[:])
 	return ErasedTime{Event: event, Row: sealed}
 }

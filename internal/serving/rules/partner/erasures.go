@@ -48,7 +48,12 @@ func (e *Erasures) Request(
 	if len(order.Claims) > 0 {
 		return e.eraseClaims(ctx, asker, caller, order.Claims)
 	}
-	return e.erasePerson(ctx, asker, caller, client.Person{User: order.User, Subject: order.Subject})
+	status, err := e.erasePerson(ctx, asker, caller, client.Person{User: order.User, Subject: order.Subject})
+	if err != nil {
+		return nil, err
+	}
+	const incomplete = "this node has erased what it can, but the user may have events at the new home"
+	return status, e.Events.refuseMoved(ctx, issuer, refusal.Conflict, incomplete)
 }
 
 // eraseClaims logs no request for private events. A request is public, and would show that the domain had

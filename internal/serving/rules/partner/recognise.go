@@ -266,8 +266,8 @@ func (r *row) conflictWith(stored time.Time) error {
 		return nil
 	}
 	return refusal.New(refusal.Conflict,
-		"if this is another event, such as a second refund, give it an ID of its own. If it is the same event, "+
-			"it already counts, but check the time and its time zone",
+		"if this is the same event, it already counts, so check the time zone. If the stored time is wrong, undo its "+
+			"list. If this is another event, such as a second refund, give it an ID of its own",
 		"an event with this user, type and eventExternalId is already known, and its time is %s",
 		stored.Format(time.RFC3339Nano))
 }

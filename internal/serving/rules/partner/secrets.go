@@ -13,8 +13,8 @@ import (
 	"mirnode/store"
 )
 
-// secretWait is how long a sender should wait for a person to choose the subject secret.
-const secretWait = 5 * time.Minute
+// personWait is how long a sender should wait for a person to act, such as to choose the subject secret.
+const personWait = 5 * time.Minute
 
 // PastOf finds out whether an issuer has brought a domain from another home, and whether the domain has
 // public claims. The errors are those of reading.
@@ -48,7 +48,7 @@ func (e *Events) awaitSecret(err error, issuer, domain string) error {
 		e.Waiting(issuer, domain)
 	}
 	return &refusal.Error{
-		Kind: refusal.Unavailable, RetryAfter: secretWait,
+		Kind: refusal.Unavailable, RetryAfter: personWait,
 		Message: "nothing was signed: " + err.Error(), Hint: events.SecretHint(issuer),
 	}
 }

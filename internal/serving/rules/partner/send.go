@@ -30,6 +30,10 @@ type Sender struct {
 // Sender checks that an issuer can send events now, and chooses the key that signs them. It is a
 // call of its own so that a request can be refused before its events are read.
 func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, plan intake.Plan) (*Sender, error) {
+	// The refusal is temporary, so that a server's outbox keeps its events until it knows the new home.
+	if err := e.refuseMoved(ctx, issuer, refusal.Unavailable, "nothing was signed"); err != nil {
+		return nil, err
+	}
 	domain, err := e.DomainFor(ctx, issuer, hosted.ActionSendEvents)
 	if err != nil {
 		return nil, err

@@ -32,6 +32,9 @@ type Setup struct {
 func (s *Setup) Begin(
 	ctx context.Context, asker netip.Addr, issuer, domain string, chosen Beginning,
 ) (*client.EventKeys, error) {
+	if err := s.Events.refuseMoved(ctx, issuer, refusal.Conflict, "nothing was set up"); err != nil {
+		return nil, err
+	}
 	if domain == "" || s.Events.Service == nil {
 		return s.Events.Begin(ctx, asker, issuer, chosen)
 	}
