@@ -2,6 +2,8 @@ package federation_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -108,8 +110,22 @@ func TestAShopMovesWithItsSubjectsAndErasures(t *testing.T) {
 		m.do("1 erased user", "issuer", "events", "export-secret", "exported.txt")
 		m.do(ben, "subject", "--domain", m.domain, "--user", "ben", "--secret-file", "exported.txt")
 
+		identity, err := os.ReadFile(filepath.Join(m.dir, ".mir", "issuer.json"))
+		m.Must(err)
+		m.write(".mir/before.json", string(identity))
+
 		m.move()
 		m.fails(".", "erasure", "request", "--user", "ann")
+		m.fails("has the secret from which", "issuer", "events", "setup", m.domain, "--new-secret")
+		m.fails("has the secret from which", "issuer", "events", "start", "--new-secret")
+
+		// A server or a folder that still names the old home gets no false success.
+		m.awaitAgreement()
+		const atOldHome = "--identity=.mir/before.json"
+		m.fails("nothing was signed: the issuer has moved", "events", "send", m.orders(1, "dora"), atOldHome)
+		m.fails("nothing was set up: the issuer has moved", "issuer", "events", "setup", m.domain, atOldHome)
+		m.fails("has erased what it can.*the issuer has moved", "erasure", "request", "--user", "ben", atOldHome)
+
 		m.setUpShop()
 		m.do("1 new", "events", "send", m.orders(1, "ben"))
 		m.wantSubject("ben", ben)
@@ -141,7 +157,7 @@ func TestAShopLeavesADeadHomeWithItsSecret(t *testing.T) {
 		// The new home waits until it gets the folder's copy.
 		m.publishKeys("issuer", "events", "start")
 		m.fails("choose its subject secret", "erasure", "request", "--user", "ann")
-		m.do("(?s)has imported.*is ready", "issuer", "events", "setup", m.domain)
+		m.do("(?s)has imported.* with 0 erased users.*is ready", "issuer", "events", "setup", m.domain)
 		m.wantSubject("ann", ann)
 		m.fails("no key that may erase 3 public claims", "erasure", "request", "--user", "ann")
 	})

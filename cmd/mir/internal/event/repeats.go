@@ -17,9 +17,11 @@ type repeats struct {
 	same   cli.Repeats
 	orders cli.Repeats // rows that differ only in the order's number
 	column string      // has those numbers
+	hasIDs bool
 }
 
 func (r *repeats) add(e *claim.SentEvent) {
+	r.hasIDs = r.hasIDs || e.ID != ""
 	event := maphash.Comparable(repeatSeed, [...]string{e.User, claim.FullType(e.Type), e.Time, e.ID})
 	if !r.same.Add(event+maphash.String(repeatSeed, e.Order), e.Lines.From) && e.OrderColumn != "" {
 		r.column = e.OrderColumn
@@ -28,7 +30,11 @@ func (r *repeats) add(e *claim.SentEvent) {
 }
 
 func (r *repeats) print(cmd *cobra.Command) {
-	r.same.Print(cmd, "event", "give each an ID of its own, and name that column with --columns id=NAME")
+	advice := "give each an ID of its own"
+	if !r.hasIDs {
+		advice += ", and name that column with --columns id=NAME"
+	}
+	r.same.Print(cmd, "event", advice)
 	r.orders.Print(cmd, "event", cli.Printable(fmt.Sprintf(
 		"as their different values in %q suggest, send the list with --columns %s", r.column, cli.ShellQuote("id="+r.column))))
 }

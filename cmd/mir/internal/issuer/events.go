@@ -108,12 +108,16 @@ func newEventKeysCommand(name, method, path, short, long string) *cobra.Command 
 	cmd := &cobra.Command{
 		Use: name, Short: short, Long: long, Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			home, issuer, _, err := atHome(cmd, nil)
+			id, home, err := Home(cmd, true)
 			if err != nil {
 				return err
 			}
+			issuer := "/issuers/" + id.IssuerID
 			var body any
 			if name == "start" {
+				if err := checkNewSecret(cmd, id, home, ""); err != nil {
+					return err
+				}
 				warnOfAnchoredKey(cmd, home, issuer)
 				if body, err = orderToStart(cmd, home, issuer); err != nil {
 					return err

@@ -10,6 +10,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/base/amount"
 	"mirnode/protocol"
 )
 
@@ -82,8 +83,9 @@ func (s *shopSetup) importSaved(shop *shopFiles, saved *client.SubjectSecret) er
 		return err
 	}
 	s.keys.SecretState = client.SecretChosen
-	cli.Note(s.cmd, "The node has imported %s, so your users keep their subjects, and erased users stay erased.",
-		shop.secretFile())
+	cli.Note(s.cmd, "The node has imported %s with %s, and your users keep their subjects. If you have erased any "+
+		"other users, erase them again before you send your export.",
+		shop.secretFile(), amount.Count(len(saved.ErasedUsers), "erased user"))
 	return nil
 }
 

@@ -71,7 +71,7 @@ func (f *shopFiles) path() string { return filepath.Join(f.id.Folder(), "shop-"+
 func (f *shopFiles) secretFile() string { return filepath.Join(f.id.Folder(), f.Secret) }
 
 func (f *shopFiles) write() error {
-	data, err := json.Marshal(f)
+	data, err := json.Marshal(f) //nolint:gosec // it has only the name of the secret's file
 	if err != nil {
 		return err
 	}

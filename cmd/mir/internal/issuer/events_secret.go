@@ -1,6 +1,7 @@
 package issuer
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -182,6 +183,37 @@ func addNewSecretFlag(cmd *cobra.Command) {
 func wantsNewSecret(cmd *cobra.Command) bool {
 	wanted, _ := cmd.Flags().GetBool(flagNewSecret) // false if the command lacks the flag
 	return wanted
+}
+
+// checkNewSecret refuses --new-secret while the identity's folder has another secret that the home would take,
+// because all users would get new subjects for good. The domain is "" for the verified one.
+func checkNewSecret(cmd *cobra.Command, id *Identity, home *cli.Client, domain string) error {
+	if !wantsNewSecret(cmd) {
+		return nil
+	}
+	key, err := home.OwnKey()
+	if err != nil || key == nil { // a home without that route knows no new secrets either
+		return err
+	}
+	domain = cmp.Or(domain, key.Domain)
+	shop, err := readShopFiles(cmd, id, id.IssuerID, domain)
+	if err != nil {
+		return err
+	}
+	saved, err := shop.secret()
+	if err != nil || saved.Secret == "" {
+		return err
+	}
+	held, err := exportSecret(home, id.IssuerID, domain)
+	if err != nil && !refusedWith(err, http.StatusNotFound) {
+		return err
+	}
+	if err == nil && (held.Secret == saved.Secret || held.State == client.SecretUsed) {
+		return nil
+	}
+	return cli.Rejected(cli.WithHint(shop.secretFile()+" has the secret from which your users' subjects are derived",
+		"To keep their subjects, run `mir issuer events setup "+cli.Printable(domain)+"` without --"+flagNewSecret+
+			". To give all users new subjects, move that file away first."))
 }
 
 func newImportSecretCommand() *cobra.Command {

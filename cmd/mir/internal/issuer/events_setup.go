@@ -108,7 +108,7 @@ func (s *shopSetup) connect() (err error) {
 	}
 	if !named.IsAt(s.id.File.Node) {
 		return cli.WithHint(fmt.Sprintf("%s already names an issuer at %s", s.id.File.Path(), s.id.File.Node),
-			otherShopHint)
+			"If that issuer has moved, repeat `mir issuer migrate` in this folder. "+otherShopHint)
 	}
 	s.home, err = s.id.HomeOfKey()
 	return err
@@ -182,6 +182,9 @@ func (s *shopSetup) useOwnKey() (bool, error) {
 func (s *shopSetup) fetchRecords() (err error) {
 	body := map[string]string{"domain": s.domain}
 	if s.task, _, err = cli.Send[client.DomainTask](s.home, http.MethodPost, s.issuerPath()+"/domain", body); err != nil {
+		return err
+	}
+	if err := checkNewSecret(s.cmd, s.id, s.home, s.domain); err != nil {
 		return err
 	}
 	order := eventsOrder{Domain: s.domain, NewSecret: wantsNewSecret(s.cmd)}

@@ -67,7 +67,7 @@ func newKeyNewCommand() *cobra.Command {
 			}
 			err = cli.Print(cmd, "key          %s, %s\nfingerprint  %s\n", path, registered.Algorithm,
 				registered.Fingerprint)
-			if use && before != id.keyPath() {
+			if use && before != "" && before != id.keyPath() {
 				cli.Note(cmd, "%s signs with it from now on. The previous key, %s, %s", id.File.Path(), before,
 					previousState(cmd, home, id.IssuerID, previous))
 				NoteUnpublishedKey(cmd, home, "/issuers/"+id.IssuerID, previous)
