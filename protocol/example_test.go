@@ -16,7 +16,10 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	secret := []byte("use 32 random bytes instead")
+	secret, err := protocol.ParseSubjectSecret([]byte("use a file with 32 random bytes instead\n"))
+	if err != nil {
+		log.Fatal(err)
+	}
 
 	draft := protocol.Draft{
 		Type:      "mir.transaction.completed",

@@ -47,5 +47,5 @@ test("a shop that has signed claims itself chooses its subject secret", async (t
   await both;
   downloads.sort((a, b) => a.suggestedFilename().localeCompare(b.suggestedFilename()));
   const saved = await Promise.all(downloads.map(async (download) => readFileSync(await download.path(), "utf8")));
-  assert.deepEqual(saved, [`${secret}\n`, `${JSON.stringify(erased)}\n`]);
+  assert.deepEqual(saved, [secret, `${JSON.stringify(erased)}\n`]);
 });

@@ -21,7 +21,7 @@ async function saveSecret() {
     erased.push(...(page.erasedUsers ?? []));
   }
   const name = `${page.domain}-subject-secret.txt`;
-  download(name, `${page.secret}\n`);
+  download(name, page.secret);
   if (erased.length === 0) return text("do.downloaded");
   download(`${name}.erased`, `${JSON.stringify(erased)}\n`);
   return text("do.secret.saved");

@@ -12,13 +12,10 @@ import (
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
+	"mirnode/protocol"
 )
 
-const (
-	// minSecretBytes is the minimum length of a domain's secret: 128 bits if every byte is random.
-	minSecretBytes = 16
-	maxSecretBytes = 64 << 10
-)
+const maxSecretBytes = 64 << 10
 
 // addSecretFlags adds the flags about the secret, which newSubjects reads.
 func addSecretFlags(cmd *cobra.Command) {
@@ -55,9 +52,10 @@ func readSecret(cmd *cobra.Command) ([]byte, error) {
 			"warning: %s has %s, which is part of the secret: without it, subjects differ. If subjects were derived "+
 				"this way, --%s turns this warning off", path, added, flagSecretAsIs)
 	}
-	if len(data) < minSecretBytes {
+	if len(data) < protocol.MinSubjectSecret {
 		return nil, cli.WithHint(
-			fmt.Sprintf("--%s: the secret has %d bytes and needs at least %d", flagSecretFile, len(data), minSecretBytes),
+			fmt.Sprintf("--%s: the secret has %d bytes and needs at least %d", flagSecretFile, len(data),
+				protocol.MinSubjectSecret),
 			"If you have signed any claim with this file, put its secret back, because a new secret gives every user "+
 				"another subject. Otherwise create one with `openssl rand -hex 32`.")
 	}

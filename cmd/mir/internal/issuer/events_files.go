@@ -105,7 +105,7 @@ func (f *shopFiles) keep(s *client.SubjectSecret) error {
 
 // keepSubjectSecret saves a domain's secret and its erased users, and returns the secret's file.
 func (id *Identity) keepSubjectSecret(domain string, s *client.SubjectSecret) (string, error) {
-	file, err := id.keepSecret(eventsFileName(domain), ".secret", []byte(s.Secret+"\n"))
+	file, err := id.keepSecret(eventsFileName(domain), ".secret", []byte(s.Secret))
 	if err != nil {
 		return "", err
 	}

@@ -166,7 +166,7 @@ func newExportSecretCommand() *cobra.Command {
 				cli.Note(cmd, "%s has the digests of %s. Keep it beside the secret.", file+erasedSuffix,
 					amount.Count(erased, "erased user"))
 			}
-			return exported.Secret + "\n", nil
+			return exported.Secret, nil // without a line feed, which a program might take for a part of it
 		})
 	cmd.Flags().String(flagDomain, "", "a former domain of the issuer (default: its domain)")
 	return cmd

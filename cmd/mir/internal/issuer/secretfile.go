@@ -61,12 +61,13 @@ func noteCopiedKey(cmd *cobra.Command, from, kept string) {
 	}
 }
 
-// holdsSecret reports whether a path is a regular file with this content, which nobody else can read.
+// holdsSecret reports whether a path is a regular file with this content, which nobody else can read. Line
+// breaks at the end do not count.
 func holdsSecret(path string, content []byte) bool {
 	info, err := os.Lstat(path)
 	if err != nil || !info.Mode().IsRegular() || pemfile.ReadableByOthers(path) {
 		return false
 	}
 	found, err := textfile.ReadBytes(path, pemfile.MaxKeyBytes)
-	return err == nil && bytes.Equal(found, content)
+	return err == nil && bytes.Equal(bytes.TrimRight(found, "\r\n"), bytes.TrimRight(content, "\r\n"))
 }
