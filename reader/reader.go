@@ -7,6 +7,8 @@
 //	if err != nil { … } // this never means that nothing is on record
 //	fmt.Println(result.Headline)
 //
+// [Reader.CheckContent] takes a stream instead of a path, and [Reader.CheckHashes] a list of hashes.
+//
 // The file stays on this machine. Its hash and its content codes go to one of the named nodes at a
 // time, and no credentials are sent. The statements in an answer are verified here, for which their
 // domains are asked for their keys. With [Options.OwnMirror], the keys come from that mirror, and
@@ -144,9 +146,23 @@ type Result struct {
 // A search that fails is an error. If nodes have refused, the error wraps a *[client.Error], which says
 // when to try again. Only with [ErrUnreadable] is there a result too, which covers the exact file.
 func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
-	hash, spool, err := r.identify(ctx, path)
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	// Closing the file is what interrupts the hashing of a long video.
+	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
+	return r.CheckContent(ctx, path, file)
+}
+
+// CheckContent is [Reader.Check] for a file that you have as a stream or in memory, such as an upload. The name
+// is for errors and helps to tell the file's type, and it may be "". A picture or a recording is copied into a
+// temporary file for the length of the call. The context does not interrupt the reading of the content.
+func (r *Reader) CheckContent(ctx context.Context, name string, content io.Reader) (*Result, error) {
+	hash, spool, err := r.identify(name, content)
+	if err != nil {
+		return nil, errors.Join(ctx.Err(), err)
 	}
 	defer spool.Close()
 	file := new(gather.File)
@@ -156,6 +172,15 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	if r.searchSound {
 		file.SearchSound(ctx)
 	}
+	result, err := r.ask(ctx, hash, file)
+	if err == nil && file.Unreadable != nil {
+		err = fmt.Errorf("%s: %w: %w", cmp.Or(name, "the content"), ErrUnreadable, file.Unreadable)
+	}
+	return result, err
+}
+
+// ask puts the question about a file to the nodes, when it is its turn.
+func (r *Reader) ask(ctx context.Context, hash string, file *gather.File) (*Result, error) {
 	if err := r.turns.Acquire(ctx, 1); err != nil {
 		return nil, err
 	}
@@ -164,9 +189,6 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	reply, err := nearby.AskPatiently(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
 		return r.checkAt(ctx, node, question)
 	})
-	if err == nil && file.Unreadable != nil {
-		err = fmt.Errorf("%s: %w: %w", path, ErrUnreadable, file.Unreadable)
-	}
 	return reply.Value, err
 }
 
@@ -223,26 +245,19 @@ func matchedFiles(a *position.Answer) []string {
 }
 
 // identify returns a file's SHA-256, and a spool from which it can be read again even if it is a pipe.
-func (r *Reader) identify(ctx context.Context, path string) (hash string, _ *scan.Spool, _ error) {
-	file, err := os.Open(path)
+func (r *Reader) identify(name string, file io.Reader) (hash string, _ *scan.Spool, _ error) {
+	start, err := io.ReadAll(io.LimitReader(file, mediatype.SniffBytes))
 	if err != nil {
 		return "", nil, err
 	}
-	defer file.Close() //nolint:errcheck // it was only read
-	// Closing the file is what interrupts the hashing of a long video.
-	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
-	start, err := io.ReadAll(io.LimitReader(file, mediatype.SniffBytes))
-	if err != nil {
-		return "", nil, errors.Join(ctx.Err(), err)
-	}
 	spool := new(scan.Spool)
 	if !r.onlyHash {
-		spool = scan.NewSpool(file, path, mediatype.Of(path, start))
+		spool = scan.NewSpool(file, name, mediatype.Of(name, start))
 	}
 	sum := sha256.New()
 	if _, err := io.Copy(io.MultiWriter(sum, spool), io.MultiReader(bytes.NewReader(start), file)); err != nil {
 		spool.Close()
-		return "", nil, errors.Join(ctx.Err(), err)
+		return "", nil, err
 	}
 	return hex.EncodeToString(sum.Sum(nil)), spool, nil
 }

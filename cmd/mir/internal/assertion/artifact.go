@@ -45,6 +45,8 @@ type artifact struct {
 	digestError error  // why the text's digests name no single SHA-256
 	placeholder string // what it is instead of the real file, as in "is empty"
 	pointer     bool   // the placeholder contains the hash of the real file
+
+	list *hashList // nil unless standard input is a list of hashes, and the command takes one
 }
 
 // name returns the file's name without folders, shortened for metadata; "" for standard input, and
@@ -124,6 +126,9 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 	if a.digest != "" || a.digestError != nil {
 		a.private = a.signed.Kind != document.File || document.IsPrivate(string(textfile.Decode(head)))
 	}
+	if path == cli.StdinName && a.digest == "" && cmd.Annotations[takesHashLists] != "" {
+		a.list = newHashList(head)
+	}
 	spool := new(scan.Spool)
 	if cmd.Annotations[onlyHashes] == "" {
 		spool = scan.NewSpool(in, path, a.mime)
@@ -132,7 +137,7 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		cli.AtEnd(cmd, spool.Close)
 	}
 	h := sha256.New()
-	size, err := io.Copy(io.MultiWriter(h, spool, &a.signed), buffered)
+	size, err := io.Copy(io.MultiWriter(h, spool, &a.signed, a.list), buffered)
 	counted.meter.Clear()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)

@@ -148,6 +148,11 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	if err != nil {
 		return nil, err
 	}
+	return meantArtifact(cmd, a)
+}
+
+// meantArtifact returns the file that a look-up is about, which may be one whose hash is in the given file.
+func meantArtifact(cmd *cobra.Command, a *artifact) (*artifact, error) {
 	if a.private && a.path == cli.StdinName && a.signed.Kind == document.File {
 		cli.Note(cmd, "Standard input looks like a part of a claim, so the hashes in it stay on this machine, and the "+
 			"look-up is about the text itself. To look up a file by its hash, give only that hash.")

@@ -121,8 +121,8 @@ func findDigest(data []byte) (string, error) {
 		return slices.Collect(maps.Keys(found))[0], nil
 	case len(found) > 0 || cut:
 		return "", cli.WithHint("a list of hashes, or a table with a truncated hash",
-			"Give each hash as an argument. To look up the list itself, name its file. PowerShell: mir lookup "+
-				"(Get-FileHash FILE).Hash")
+			"Give each hash as an argument. `mir lookup -` also takes one on each line, without headings. To look up "+
+				"the list itself, name its file. PowerShell: mir lookup (Get-FileHash FILE).Hash")
 	case halves != "":
 		return "", cli.WithHint("two MD5s, or a SHA-256 that was wrapped over two lines",
 			"If it is one SHA-256, join its lines: mir lookup "+halves)

@@ -34,9 +34,9 @@ func NewLookupCommand() *cobra.Command {
 			"any Content Credentials or IPTC label in the file, without verifying them. The file does not leave\n" +
 			"this machine. Several files are looked up in one request if an API key of this node is set up here.\n\n" +
 			"Instead of a file, you can give its SHA-256: by itself, as sha256:…, or as a tool printed it\n" +
-			"(sha256sum, openssl, certutil, Get-FileHash, …), as an argument or on standard input. You can also\n" +
-			"give a look-up link. It gets the answer of its page, from the link's node unless you name a\n" +
-			"node or your own mirror.\n\n" +
+			"(sha256sum, openssl, certutil, Get-FileHash, …), as an argument or on standard input. Standard input\n" +
+			"can also be a list with one SHA-256 on each line. You can also give a look-up link. It gets the\n" +
+			"answer of its page, from the link's node unless you name a node or your own mirror.\n\n" +
 			"For a picture or a video, content codes are sent too. They find similar files, even if the copy is\n" +
 			"cropped, mirrored or an excerpt. Codes of its sound are sent only with --search-sound.\n\n" +
 			"If --node names several nodes, the fastest one is asked. Another one is asked if that node is down,\n" +
@@ -60,7 +60,7 @@ func NewLookupCommand() *cobra.Command {
 		Example: "  mir lookup photo.jpg\n  mir lookup " +
 			"2da83c25dd2153bae6876267f091d57e3374a073c6fab84f6fe7bd8622bf61b4 --node https://mir.example.com",
 		Args:        cobra.MinimumNArgs(1),
-		Annotations: map[string]string{checksSigned: "true"},
+		Annotations: map[string]string{checksSigned: "true", takesHashLists: "true"},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, flag := range lookupfilter.Names() {
 				if cmd.Flags().Changed(flag) && cli.Flag(cmd, flag) == "" { // as from a variable that is not set
@@ -83,14 +83,15 @@ func NewLookupCommand() *cobra.Command {
 			}
 			var questions []*artifact
 			for _, arg := range args {
-				q, err := lookupArtifact(cmd, arg)
+				named, err := lookupArtifacts(cmd, arg)
 				if err != nil {
 					return err
 				}
-				if len(q.link.Matches) > 0 && (prove || filter != client.Filter{}) {
-					cli.Note(cmd, "This link also names similar files, which a filter or a proof leaves out.")
-				}
-				questions = append(questions, q)
+				questions = append(questions, named...)
+			}
+			namesSimilar := func(q *artifact) bool { return len(q.link.Matches) > 0 }
+			if (prove || filter != client.Filter{}) && slices.ContainsFunc(questions, namesSimilar) {
+				cli.Note(cmd, "This link also names similar files, which a filter or a proof leaves out.")
 			}
 			node, err := lookupClient(cmd, questions)
 			if err != nil {
