@@ -31,7 +31,7 @@ import (
 func (p *publisher) overHTTP(t *testing.T) *client.Client {
 	server := httptest.NewServer(p.f.api.Handler())
 	t.Cleanup(server.Close)
-	node, err := client.New(server.URL, client.Options{APIKey: p.apiKey})
+	node, err := client.New(server.URL, client.Options{APIKey: p.apiKey, Patience: client.NoRetries})
 	must(t, err)
 	return node
 }

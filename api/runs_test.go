@@ -129,7 +129,7 @@ func TestTheLibraryUndoesARunInBatches(t *testing.T) {
 	}
 	server := httptest.NewServer(f.api.Handler())
 	defer server.Close()
-	home, err := client.New(server.URL, client.Options{APIKey: news.apiKey})
+	home, err := client.New(server.URL, client.Options{APIKey: news.apiKey, Patience: client.NoRetries})
 	must(t, err)
 	if _, err := home.UndoRun(t.Context(), news.id, run, nil); err == nil {
 		t.Error("UndoRun() succeeds without a function that signs, want an error")

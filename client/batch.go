@@ -43,7 +43,8 @@ func (c *Client) sendBatch(ctx context.Context, r Request, items []*batchItem, o
 			}
 			if item.result = &results[i]; Busy(item.result.Status) {
 				later = append(later, item)
-				why = retry.Outcome{After: answer.RetryAfter(), Reason: item.result.Message}
+				why.After = pauseAfter(&r, item.result.Code, answer.RetryAfter())
+				why.Reason = item.result.Message
 			}
 		}
 		return later, why, nil

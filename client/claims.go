@@ -139,27 +139,23 @@ func (c *Client) SubmitClaims(
 	ctx context.Context, claims iter.Seq[[]byte], o SubmitOptions,
 ) iter.Seq2[*BatchResult, error] {
 	return func(yield func(*BatchResult, error) bool) {
-		done, batch := 0, make([]*batchItem, 0, MaxBatch)
-		flush := func() bool {
+		done := 0
+		for documents := range batches(claims, MaxBatch) {
+			batch := make([]*batchItem, len(documents))
+			for i, claim := range documents {
+				batch[i] = claimItem(claim, i)
+			}
 			if err := c.sendBatch(ctx, Request{Path: "/claims/batch"}, batch, o); err != nil {
 				yield(nil, err)
-				return false
+				return
 			}
 			for _, item := range batch {
 				item.result.Index = done
 				if done++; !yield(item.result, nil) {
-					return false
+					return
 				}
 			}
-			batch = batch[:0]
-			return true
 		}
-		for claim := range claims {
-			if batch = append(batch, claimItem(claim, len(batch))); len(batch) == MaxBatch && !flush() {
-				return
-			}
-		}
-		flush()
 	}
 }
 

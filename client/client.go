@@ -1,5 +1,6 @@
-// Package client speaks to a node over its HTTP API (docs/reference/api.md): it submits claims and looks them
-// up, writes and reads assertions, and reads a node's logs.
+// Package client speaks to a node over its HTTP API (docs/reference/api.md): it sends a shop's events and
+// reads its customers' histories, submits claims and looks them up, writes and reads assertions, and reads a
+// node's logs.
 //
 //	node, err := client.New("https://node.example", client.Options{})
 //	if err != nil { … }
@@ -26,10 +27,20 @@
 //
 // The examples show each of them.
 //
-// [Options.Patience] sends a request again after status 429 or 503, and after nothing else. If a request
-// fails without an answer or with another 5xx, the node may have carried it out. You can send a signed
-// record or an event again as it is, because a record that the node already has is no error. Do not
-// blindly repeat a request that creates or rotates a secret, such as an API key.
+// # Retries and deadlines
+//
+// By default, a request is repeated for up to a minute while the node is busy (429 or 503) or cannot be
+// reached, as during a restart. If the request may have arrived and only its answer is missing, it is repeated
+// only if that is harmless. That holds for reads, events, signed records, invitations and erasures, but not
+// for a request that creates a secret or deletes something. The result then describes the last attempt, so a
+// new event can be reported as a duplicate.
+//
+// A refusal is returned at once if the node asks for a longer pause than is left. So is an event's refusal with
+// the code KEY_NOT_FOUND, which lasts until the domain's TXT record is back. [Client.History] and
+// [Client.Health] are repeated only if you set [Options.Patience], and [NoRetries] turns all repetition off.
+//
+// The context bounds a whole call, including its pauses. After an error that is not an *[Error], or that has a
+// status of 500 or above, the node may have carried out the request.
 package client
 
 import (
@@ -67,7 +78,7 @@ const (
 
 // ErrAnswer is wrapped by the errors about answers that are too large, are not in the form that the
 // API documents, or belong to another request.
-var ErrAnswer = errors.New("the node's answer is not valid")
+var ErrAnswer = reply.ErrAnswer
 
 // Options are the settings of a client. The zero value is ready for use.
 type Options struct {
@@ -83,8 +94,8 @@ type Options struct {
 	Token string
 	// UserAgent is shown to the node; "" is "mirnode-client".
 	UserAgent string
-	// Patience is how long a request may wait, all pauses together, to be sent again when the node
-	// is busy (429 or 503). The node decides how long each pause is. 0: it is sent once.
+	// Patience is how long a request is repeated after its first failure. It never cuts an attempt short. 0 means
+	// [DefaultPatience], except for histories and health checks. [NoRetries] sends each request once.
 	Patience time.Duration
 }
 
@@ -111,7 +122,7 @@ func New(node string, o Options) (*Client, error) {
 	}
 	sender.CheckRedirect = keepKeyAndMethod(sender.CheckRedirect)
 	o.UserAgent = cmp.Or(o.UserAgent, "mirnode-client")
-	policy := retry.Policy{Patience: o.Patience}
+	policy := policyFor(o.Patience, sender.Timeout)
 	if carrier, ok := sender.Transport.(*retry.Transport); ok {
 		sender.Transport, policy = carrier.RoundTripper, carrier.Policy
 	}
@@ -170,6 +181,7 @@ type Request struct {
 	MaxBytes    int64 // of the answer; 0: MaxAnswerBytes
 
 	inMinutes bool // see PrecisionHeader
+	tellsWait bool // see WaitHeader
 }
 
 // sent returns the request in the form with which its answer is compared.
@@ -200,6 +212,12 @@ func (c *Client) Do(ctx context.Context, r Request) (*Answer, error) {
 		answer, err = c.once(ctx, &r)
 		return outcomeOf(&r, answer, err)
 	})
+	if err != nil && errors.Is(interrupted, context.DeadlineExceeded) { // say why the time has run out
+		if !errors.Is(err, interrupted) {
+			err = fmt.Errorf("%w: %w", interrupted, err)
+		}
+		return nil, err
+	}
 	return answer, cmp.Or(interrupted, err)
 }
 
@@ -211,7 +229,8 @@ func outcomeOf(r *Request, answer *Answer, err error) retry.Outcome {
 	}
 	outcome.Status = answer.Status
 	if refusal, ok := errors.AsType[*Error](answer.Err()); ok {
-		outcome.After, outcome.Reason = refusal.RetryAfter, refusal.Message
+		outcome.After = pauseAfter(r, refusal.Code, refusal.RetryAfter)
+		outcome.Reason = refusal.Message
 	}
 	return outcome
 }
@@ -238,11 +257,14 @@ func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*ht
 	if r.inMinutes {
 		request.Header.Set(PrecisionHeader, "minute")
 	}
-	if c.options.APIKey != "" {
-		request.Header.Set(apiKeyHeader, c.options.APIKey)
+	if deadline, ok := ctx.Deadline(); ok && r.tellsWait {
+		request.Header.Set(WaitHeader, waitUntil(deadline))
+	}
+	if c.options.APIKey != "" { // a key from a file ends with a line feed, which no header can have
+		request.Header.Set(apiKeyHeader, strings.TrimSpace(c.options.APIKey))
 	}
 	if c.options.Token != "" {
-		request.Header.Set("Authorization", "Bearer "+c.options.Token)
+		request.Header.Set("Authorization", "Bearer "+strings.TrimSpace(c.options.Token))
 	}
 	return sender.Do(request)
 }

@@ -62,7 +62,7 @@ func TestErrors(t *testing.T) {
 		{"busy", 503, `{"error":"busy","hint":"later"}`, client.Error{Message: "busy", Hint: "later"}},
 		{"a proxy", 502, `<html>`, client.Error{Message: "the node answered 502 Bad Gateway"}},
 	} {
-		c := fake(t, client.Options{}, func(w http.ResponseWriter, _ *http.Request) {
+		c := fake(t, client.Options{Patience: client.NoRetries}, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Retry-After", "7")
 			w.Header().Set("X-Request-Id", "42")
 			w.WriteHeader(test.status)
@@ -111,32 +111,6 @@ func TestOtherJSONIsNoEntry(t *testing.T) {
 	c := fake(t, client.Options{}, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"hello":1}`) })
 	if _, err := c.Log().Entries(t.Context(), 0, 0); !errors.Is(err, client.ErrAnswer) {
 		t.Errorf("Entries = %v, want ErrAnswer", err)
-	}
-}
-
-// TestPatience sends a request again after as long as the node says, and no longer than is allowed.
-func TestPatience(t *testing.T) {
-	for _, test := range []struct {
-		patience time.Duration
-		after    string
-		busy     int32
-		requests int32
-		good     bool
-	}{
-		{0, "1", 1, 1, false}, {time.Second, "1", 1, 2, true}, {time.Second, "1", 9, 2, false},
-		{time.Minute, "24120", 1, 1, false}, // of a quota that begins anew at midnight
-	} {
-		var requests atomic.Int32
-		c := fake(t, client.Options{Patience: test.patience}, func(w http.ResponseWriter, _ *http.Request) {
-			if requests.Add(1) <= test.busy {
-				w.Header().Set("Retry-After", test.after)
-				w.WriteHeader(http.StatusServiceUnavailable)
-			}
-			fmt.Fprint(w, `{"status":"ok"}`)
-		})
-		if err := c.Health(t.Context()); (err == nil) != test.good || requests.Load() != test.requests {
-			t.Errorf("%+v: %d requests, %v", test, requests.Load(), err)
-		}
 	}
 }
 
@@ -300,19 +274,38 @@ func TestRoutes(t *testing.T) {
 			return nil
 		},
 		"LookUpMany": func() error {
-			found, err := own.LookUpMany(ctx, []string{nothing})
-			if _, ok := found[nothing]; err == nil && !ok {
+			hashes := []string{nothing}
+			for n := range client.MaxHashes {
+				hashes = append(hashes, fmt.Sprintf("%064x", n+1))
+			}
+			found, err := own.LookUpMany(ctx, hashes)
+			if _, ok := found[nothing]; err == nil && (!ok || len(found) != len(hashes)) {
 				err = fmt.Errorf("got %+v", found)
 			}
 			return err
 		},
-		"Issuer":           func() error { return good(c.Issuer(ctx, issuer.ID)) },
-		"IssuerAssertions": func() error { return good(c.IssuerAssertions(ctx, issuer.ID, 7, "")) },
-		"StartDomain":      func() error { return good(own.StartDomain(ctx, issuer.ID, "shop.test")) },
-		"APIKeys":          func() error { return good(own.APIKeys(ctx, issuer.ID)) },
-		"OwnAPIKey":        func() error { return good(own.OwnAPIKey(ctx)) },
-		"Operator.Metrics": func() error { return good(operator.Metrics(ctx)) },
-		"Operator.Status":  func() error { return good(operator.Status(ctx)) },
+		"LookUpAll without an API key": func() error {
+			hashes := []string{strings.Repeat("A", 64), nothing}
+			var got []string
+			for found, err := range c.LookUpAll(ctx, slices.Values(hashes), client.Filter{}) {
+				if err != nil {
+					return err
+				}
+				got = append(got, strings.ToUpper(found.ArtifactHash))
+			}
+			if !slices.Equal(got, hashes) {
+				return fmt.Errorf("got answers about %q", got)
+			}
+			return nil
+		},
+		"an API key from a file": func() error { return good(c.WithAPIKey(apiKey + "\r\n").OwnAPIKey(ctx)) },
+		"Issuer":                 func() error { return good(c.Issuer(ctx, issuer.ID)) },
+		"IssuerAssertions":       func() error { return good(c.IssuerAssertions(ctx, issuer.ID, 7, "")) },
+		"StartDomain":            func() error { return good(own.StartDomain(ctx, issuer.ID, "shop.test")) },
+		"APIKeys":                func() error { return good(own.APIKeys(ctx, issuer.ID)) },
+		"OwnAPIKey":              func() error { return good(own.OwnAPIKey(ctx)) },
+		"Operator.Metrics":       func() error { return good(operator.Metrics(ctx)) },
+		"Operator.Status":        func() error { return good(operator.Status(ctx)) },
 	} {
 		if err := call(); err != nil {
 			t.Errorf("%s: the call gives %v, want no error", name, err)

@@ -2,6 +2,8 @@ package client
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"time"
 )
 
@@ -73,7 +75,27 @@ func (c *Client) Erasure(ctx context.Context, id string, peers bool) (*ErasureSt
 }
 
 // EraseEvents has an issuer's home sign and log an erasure request for the issuer's domain. The API
-// key needs the scope manage. The answer does not have the peers yet: [Client.Erasure] asks them.
+// key needs the scope erase, and the issuer may be [OwnIssuer]. Check the answer's Kept, as [Client.Erase] does.
+// The answer does not have the peers yet: [Client.Erasure] asks them.
 func (c *Client) EraseEvents(ctx context.Context, issuer string, order ErasureOrder) (*ErasureStatus, error) {
+	issuer, err := c.issuerID(ctx, issuer)
+	if err != nil {
+		return nil, err
+	}
 	return post[ErasureStatus](ctx, c, path("issuers", issuer, "events", "erase"), order)
+}
+
+// ErrKept is wrapped by the error of an erasure that has left public claims, because the node holds no key that
+// may erase them. Trying again does not help. docs/guides/erase-claims.md says how to sign the request yourself.
+var ErrKept = errors.New("public claims remain")
+
+// Erase erases all events of one of the users of the API key's issuer, which cannot be undone. It needs the scope
+// erase, and is safe to repeat. If public claims remain, it returns the status with an error that wraps [ErrKept].
+// Read the status's Warning too.
+func (c *Client) Erase(ctx context.Context, p Person) (*ErasureStatus, error) {
+	status, err := c.EraseEvents(ctx, OwnIssuer, ErasureOrder{User: p.User, Subject: p.Subject})
+	if err == nil && status.Kept > 0 {
+		err = fmt.Errorf("%w: the node could not erase %d of them", ErrKept, status.Kept)
+	}
+	return status, err
 }

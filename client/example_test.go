@@ -99,7 +99,7 @@ func ExampleClient_Claims() {
 
 // Submit many claims. Each has a result of its own.
 func ExampleClient_SubmitClaims() {
-	node, err := client.New(nodeURL, client.Options{Patience: time.Minute})
+	node, err := client.New(nodeURL, client.Options{})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -214,7 +214,7 @@ func ExampleClient_Assert() {
 // Read a node's whole log, and recompute its tree.
 func ExampleClient_Log() {
 	ctx := context.Background()
-	node, err := client.New(nodeURL, client.Options{Patience: time.Minute})
+	node, err := client.New(nodeURL, client.Options{})
 	if err != nil {
 		log.Fatal(err)
 	}

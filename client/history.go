@@ -2,7 +2,10 @@ package client
 
 import (
 	"context"
+	"encoding/json"
+	"iter"
 	"net/http"
+	"strconv"
 	"time"
 
 	"mirnode/protocol"
@@ -98,10 +101,30 @@ type HistoryPlatform struct {
 	Summary bool `json:"summary,omitzero"`
 }
 
+// WaitHeader says how many milliseconds a request for a history will wait for its answer. Earlier nodes ignore it.
+const WaitHeader = "Mir-Wait"
+
+// maxWayBack is the most time that a history's deadline leaves for the network.
+const maxWayBack = 250 * time.Millisecond
+
+// waitUntil returns the value of [WaitHeader]. It keeps up to a quarter of the time for the network.
+func waitUntil(deadline time.Time) string {
+	left := time.Until(deadline)
+	left -= min(left/4, maxWayBack)
+	return strconv.FormatInt(max(left.Milliseconds(), 1), 10)
+}
+
 // History returns a person's history. It needs the scope history, and the person can see that it
 // was asked for.
+//
+// If the context has a deadline, the node answers shortly before it, and lists the nodes that it is still waiting
+// for in [History.Unanswered]. The request is not repeated unless you set [Options.Patience].
 func (c *Client) History(ctx context.Context, p Person) (*History, error) {
-	return post[History](ctx, c, "/resolve", p)
+	body, err := json.Marshal(p)
+	if err != nil {
+		return nil, err
+	}
+	return send[History](ctx, c, Request{Method: http.MethodPost, Path: "/resolve", Body: body, tellsWait: true})
 }
 
 // LinkStatus is what a partner sees of a link. An invitation that is open, was refused or has
@@ -148,6 +171,31 @@ type PartnerLinks struct {
 // PartnerLinks returns a page of the partner's links. cursor is "" or that of the previous page.
 func (c *Client) PartnerLinks(ctx context.Context, cursor string) (*PartnerLinks, error) {
 	return get[PartnerLinks](ctx, c, "/partners/links", query("cursor", cursor))
+}
+
+// AllPartnerLinks yields all of the partner's links, and holds one page at a time. An error ends the sequence.
+func (c *Client) AllPartnerLinks(ctx context.Context) iter.Seq2[*LinkStatus, error] {
+	return all(func(cursor string) ([]LinkStatus, string, error) {
+		page, err := c.PartnerLinks(ctx, cursor)
+		if err != nil {
+			return nil, "", err
+		}
+		if page.NextCursor == nil {
+			return page.Links, "", nil
+		}
+		return page.Links, *page.NextCursor, nil
+	})
+}
+
+// Unlink ends the link of one of the partner's users, and reports whether there was one. It needs the scope
+// history. After an error, you can call it again.
+func (c *Client) Unlink(ctx context.Context, p Person) (ended bool, _ error) {
+	status, err := c.LinkStatus(ctx, p)
+	if err != nil || !status.Linked {
+		return false, err
+	}
+	err = c.EndLink(ctx, status.ID)
+	return err == nil, err
 }
 
 // EndLink ends a link to one of the partner's subjects.

@@ -259,6 +259,22 @@ func (c *Client) OwnAPIKey(ctx context.Context) (*OwnAPIKey, error) {
 	return get[OwnAPIKey](ctx, c, path("api-key"), nil)
 }
 
+// OwnIssuer stands for the issuer of the client's API key in the methods that say so. It costs a further request,
+// which nodes before 1.0 refuse.
+const OwnIssuer = ""
+
+// issuerID returns an issuer's ID as it is, or asks the node for that of [OwnIssuer].
+func (c *Client) issuerID(ctx context.Context, issuer string) (string, error) {
+	if issuer != OwnIssuer {
+		return issuer, nil
+	}
+	key, err := c.OwnAPIKey(ctx)
+	if err != nil {
+		return "", err
+	}
+	return key.IssuerID, nil
+}
+
 // APIKeys returns the issuer's API keys.
 func (c *Client) APIKeys(ctx context.Context, issuer string) ([]APIKey, error) {
 	answer, err := get[APIKeys](ctx, c, path("issuers", issuer, "api-keys"), nil)

@@ -129,7 +129,7 @@ type Selection struct {
 // Node returns the node's description of itself.
 func (c *Client) Node(ctx context.Context) (*Node, error) { return get[Node](ctx, c, "/node", nil) }
 
-// Health returns nil if the node's process answers.
+// Health returns nil if the node's process answers. It asks only once unless you set [Options.Patience].
 func (c *Client) Health(ctx context.Context) error {
 	_, err := get[struct {
 		Status string `json:"status" answer:"required"`

@@ -31,14 +31,29 @@ type Event struct {
 const PrecisionHeader = "Mir-Precision"
 
 const (
+	eventsPath = "/events"
+
 	// eventsAhead is how many events are searched for neighbours.
 	eventsAhead = 10_000
 	// neighbourGap is the time within which a user's events could be taken for the same stored one.
 	neighbourGap = 2 * time.Minute
 )
 
+// SendEvent sends one event to the issuer's home, which makes a claim of it. When it returns without an error,
+// the event is on the node's disk. An event that the node already has is no error. The API key needs the scope
+// send.
+func (c *Client) SendEvent(ctx context.Context, event Event) (*Submitted, error) {
+	listed := listEvent(event)
+	if listed.result != nil {
+		return nil, listed.result.Err()
+	}
+	return send[Submitted](ctx, c, Request{
+		Method: http.MethodPost, Path: eventsPath, Body: listed.document, inMinutes: event.IsMinute,
+	})
+}
+
 // SendEvents sends any number of events to the issuer's home, which makes claims of them, and yields
-// each one's result in order, as SubmitClaims does. It needs the issuer's API key. Private events
+// each one's result in order, as SubmitClaims does. The API key needs the scope send. Private events
 // can be undone only if the client comes from [Client.InRun].
 //
 // It reads 10,000 events ahead, and keeps a user's events that are less than two minutes apart in one
@@ -48,7 +63,7 @@ func (c *Client) SendEvents(
 ) iter.Seq2[*BatchResult, error] {
 	return func(yield func(*BatchResult, error) bool) {
 		var ahead []*listedEvent // from the first event whose result has not been yielded
-		request, done := Request{Path: "/events"}, 0
+		request, done := Request{Path: eventsPath}, 0
 		advance := func() bool {
 			items, inMinutes := nextRequest(ahead)
 			request.inMinutes = request.inMinutes || inMinutes

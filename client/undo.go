@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"net/http"
 	"time"
 
@@ -18,26 +19,52 @@ const (
 
 // Runs returns a page of an issuer's runs of one kind, or of all that the API key may see if kind is "".
 // Runs of assertions need the scope write, and runs of events manage. A limit of 0 leaves the page's size to
-// the node, and the cursor is "" for the first page.
+// the node, and the cursor is "" for the first page. The issuer may be [OwnIssuer].
 func (c *Client) Runs(ctx context.Context, issuer string, kind RunKind, limit int, cursor string) (*RunPage, error) {
+	issuer, err := c.issuerID(ctx, issuer)
+	if err != nil {
+		return nil, err
+	}
 	return get[RunPage](ctx, c, path("issuers", issuer, "runs"),
 		query("kind", string(kind), "limit", number(limit), "cursor", cursor))
 }
 
-// Run returns a run with a page of up to 1,000 of its assertions. The limit and the cursor are as for
-// [Client.Runs].
+// AllRuns yields the runs of all pages of [Client.Runs], beginning with the one that started last. It holds one
+// page at a time. An error ends the sequence.
+func (c *Client) AllRuns(ctx context.Context, issuer string, kind RunKind) iter.Seq2[*Run, error] {
+	return all(func(cursor string) ([]Run, string, error) {
+		page, err := c.Runs(ctx, issuer, kind, 0, cursor)
+		if err != nil {
+			return nil, "", err
+		}
+		issuer = page.IssuerID // so that OwnIssuer is asked for only once
+		return page.Runs, page.NextCursor, nil
+	})
+}
+
+// Run returns a run with a page of up to 1,000 of its assertions. The issuer, the limit and the cursor are as
+// for [Client.Runs].
 func (c *Client) Run(ctx context.Context, issuer, id string, limit int, cursor string) (*RunDetails, error) {
+	issuer, err := c.issuerID(ctx, issuer)
+	if err != nil {
+		return nil, err
+	}
 	return get[RunDetails](ctx, c, path("issuers", issuer, "runs", id), query("limit", number(limit), "cursor", cursor))
 }
 
 // UndoRun undoes a run of either kind. It removes private events, which can then be sent again. It revokes
-// assertions, which is permanent, and then has the home record that the run is undone.
+// assertions, which is permanent, and then has the home record that the run is undone. The issuer may be
+// [OwnIssuer].
 //
 // sign returns the signed revocation of the assertion with an ID, with the action REVOKE and the present
 // time. It may be nil for a run of events. After an error, call UndoRun again to continue.
 func (c *Client) UndoRun(
 	ctx context.Context, issuer, id string, sign func(assertionID string) (Signed, error),
 ) (*UndoneRun, error) {
+	issuer, err := c.issuerID(ctx, issuer)
+	if err != nil {
+		return nil, err
+	}
 	rows := all(func(cursor string) ([]RunAssertion, string, error) {
 		page, err := c.Run(ctx, issuer, id, maxRunPage, cursor)
 		if err != nil {

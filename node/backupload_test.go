@@ -17,6 +17,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/base/wait"
 )
 
@@ -38,7 +39,7 @@ type writtenNode struct {
 }
 
 func (w *writtenNode) clientOf(url string) *client.Client {
-	c, err := client.New(url, client.Options{APIKey: w.apiKey, Patience: time.Minute})
+	c, err := client.New(url, client.Options{APIKey: w.apiKey, HTTP: retry.WhileBusy(time.Minute, client.DefaultTimeout)})
 	w.sh.must(err)
 	return c
 }
@@ -82,7 +83,7 @@ func (w *writtenNode) write(count int) {
 		*ids = append(*ids, result.ClaimID)
 	}
 	options := client.SubmitOptions{NoReceipts: true}
-	anonymous, err := client.New(w.processes[first%2].url, client.Options{Patience: time.Minute})
+	anonymous, err := client.New(w.processes[first%2].url, client.Options{HTTP: retry.WhileBusy(time.Minute, client.DefaultTimeout)})
 	w.sh.must(err)
 	for result, err := range anonymous.SubmitClaims(t.Context(), claims, options) {
 		note(&w.claims, result, err)

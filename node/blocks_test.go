@@ -118,7 +118,7 @@ func TestTheBlocklistFileIsFollowed(t *testing.T) {
 	spam := string(claim(t, "spam.test", 1).Raw())
 	o.answers(403, "POST", "/claims", spam, "Invented orders", "!Anna")
 
-	operator, err := client.NewOperator("http://"+strings.TrimPrefix(o.operator, "http://"), client.Options{})
+	operator, err := client.NewOperator("http://"+strings.TrimPrefix(o.operator, "http://"), client.Options{Patience: client.NoRetries})
 	o.must(err)
 	for target, want := range map[string]string{
 		"spam.test": "blocklist", "a.spam.test": "the block of spam.test covers it", "other.test": "is not blocked",

@@ -186,7 +186,7 @@ func TestFileSizeLimit(t *testing.T) {
 func TestOnlyRepeatedKillsAreAProblem(t *testing.T) {
 	network := newTestNetwork(t)
 	listener := clustertest.ClosedAddress(t)
-	operator, err := client.NewOperator("http://"+listener, client.Options{})
+	operator, err := client.NewOperator("http://"+listener, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		t.Fatal(err)
 	}

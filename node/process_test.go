@@ -29,6 +29,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/clustertest"
@@ -123,7 +124,7 @@ func (s *shared) ready(c *child) *child {
 // holds checks that the log is whole, and has each receipt's entry and checkpoint.
 func (s *shared) holds(url string, receipts []translog.Receipt) {
 	s.mir("log", "verify", url, "--records", "--key", s.config.NodeKey)
-	node, _ := client.New(url, client.Options{Patience: time.Minute})
+	node, _ := client.New(url, client.Options{HTTP: retry.WhileBusy(time.Minute, client.DefaultTimeout)})
 	key, _ := translog.NewVerifier("node.test/mir-dev", keyOf("node.test").Public().(ed25519.PublicKey))
 	var tree translog.Frontier
 	var roots []translog.Hash
@@ -155,7 +156,7 @@ func TestProcessesUnderFire(t *testing.T) {
 		r.Out.URL.Scheme, r.Out.URL.Host, _ = strings.Cut(all[rand.N(3)].Load().url, "://")
 	}})
 	defer balancer.Close()
-	front, _ := client.New(balancer.URL, client.Options{})
+	front, _ := client.New(balancer.URL, client.Options{Patience: client.NoRetries})
 	ctx, stop := context.WithCancel(t.Context())
 	var mu sync.Mutex
 	var receipts []translog.Receipt
@@ -197,7 +198,7 @@ func TestProcessesUnderFire(t *testing.T) {
 	stop()
 	clients.Wait()
 	for i := range all {
-		node, _ := client.New(s.ready(all[i].Load()).url, client.Options{Patience: time.Minute})
+		node, _ := client.New(s.ready(all[i].Load()).url, client.Options{HTTP: retry.WhileBusy(time.Minute, client.DefaultTimeout)})
 		listed := map[string]int{}
 		for query := (client.ClaimQuery{Domain: "shop.test", Limit: 200}); ; {
 			page, err := node.Claims(t.Context(), query)

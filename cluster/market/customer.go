@@ -19,7 +19,8 @@ type Customer struct{ node *client.Client }
 
 // SignUp creates an account for an address that has had no mail yet. dir is the cluster's folder.
 func SignUp(ctx context.Context, dir string, node cluster.Node, email string) (*Customer, error) {
-	browser, err := client.New(node.URL, client.Options{HTTP: &http.Client{Jar: new(cookies)}})
+	options := client.Options{HTTP: &http.Client{Jar: new(cookies)}, Patience: client.NoRetries}
+	browser, err := client.New(node.URL, options)
 	if err != nil {
 		return nil, err
 	}

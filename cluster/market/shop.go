@@ -33,7 +33,7 @@ type Shop struct {
 // Open connects the shop to its home, and sets it up there unless an earlier call has. dir is the
 // cluster's folder, and visibility is [client.EventsPublic] or [client.EventsPrivate].
 func (s *Shop) Open(ctx context.Context, dir string, home cluster.Node, visibility string) (err error) {
-	if s.Home, err = client.New(home.URL, client.Options{APIKey: s.APIKey}); err != nil {
+	if s.Home, err = client.New(home.URL, client.Options{APIKey: s.APIKey, Patience: client.NoRetries}); err != nil {
 		return err
 	}
 	if s.ID != "" {
@@ -69,7 +69,7 @@ func (s *Shop) Open(ctx context.Context, dir string, home cluster.Node, visibili
 }
 
 func (s *Shop) create(ctx context.Context, home cluster.Node) error {
-	operator, err := client.NewOperator(home.Operator, client.Options{})
+	operator, err := client.NewOperator(home.Operator, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return err
 	}

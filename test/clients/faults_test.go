@@ -164,8 +164,8 @@ func (m method) faults() []string {
 func testGoMethods(t *testing.T, s *shop) {
 	public, private := newProxy(t, s.nodes.Node(0).URL), newProxy(t, s.nodes.Node(0).Operator)
 	behind := func(fault string, m method) error {
-		c, err := client.New(public.url+"/"+fault, client.Options{APIKey: s.apiKey})
-		o, wrong := client.NewOperator(private.url+"/"+fault, client.Options{})
+		c, err := client.New(public.url+"/"+fault, client.Options{APIKey: s.apiKey, Patience: client.NoRetries})
+		o, wrong := client.NewOperator(private.url+"/"+fault, client.Options{Patience: client.NoRetries})
 		s.nodes.Must(err, wrong)
 		return m.call(c, o)
 	}
@@ -294,6 +294,7 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 		{"SendEvents", "", func(c C, _ O) error {
 			return results(c.SendEvents(ctx, slices.Values([]client.Event{event}), client.SubmitOptions{}))
 		}},
+		{"SendEvent", "", func(c C, _ O) error { return only(c.SendEvent(ctx, event)) }},
 		{"Claim", otherID, func(c C, _ O) error { return only(c.Claim(ctx, upper(claim.ID()))) }},
 		{"FreshClaim", otherID, func(c C, _ O) error { return only(c.FreshClaim(ctx, claim.ID(), s.domain)) }},
 		{"Claims", otherID, func(c C, _ O) error { return only(c.Claims(ctx, client.ClaimQuery{Subject: claim.Subject})) }},
@@ -314,6 +315,7 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 
 		{"Assert", otherID, func(c C, _ O) error { return only(c.Assert(ctx, first)) }},
 		{"Runs", otherID, func(c C, _ O) error { return only(c.Runs(ctx, s.id, client.AssertionsRun, 1, "")) }},
+		{"AllRuns", otherID, func(c C, _ O) error { return drain(c.AllRuns(ctx, s.id, client.AssertionsRun)) }},
 		{"Run", otherID, func(c C, _ O) error { return only(c.Run(ctx, s.id, wrongRun, 1, "")) }},
 		{"UndoRun", otherID, func(c C, _ O) error {
 			return only(c.UndoRun(ctx, s.id, wrongRun, func(id string) (client.Signed, error) {
@@ -331,6 +333,7 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 		{"LookUpProved", otherID, func(c C, _ O) error { return only(c.LookUpProved(ctx, hash, all)) }},
 		{"LookUpMany", otherID, func(c C, _ O) error { return only(c.LookUpMany(ctx, []string{hash, record, hash})) }},
 		{"LookUpManyFiltered", otherID, func(c C, _ O) error { return only(c.LookUpManyFiltered(ctx, []string{hash}, ofShop)) }},
+		{"LookUpAll", otherID, func(c C, _ O) error { return drain(c.LookUpAll(ctx, slices.Values([]string{hash}), all)) }},
 		{"LookUpAlike", "", func(c C, _ O) error { return only(c.LookUpAlike(ctx, client.Codes{Code: code}, all, "")) }},
 		{"LookUpSimilar", "", func(c C, _ O) error { return only(c.LookUpSimilar(ctx, code)) }},
 		{"LookUpSimilarFiltered", "", func(c C, _ O) error { return only(c.LookUpSimilarFiltered(ctx, code, ofShop, "")) }},
@@ -364,6 +367,8 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 		{"Invite", otherID, func(c C, _ O) error { return only(c.Invite(ctx, person)) }},
 		{"LinkStatus", otherID, func(c C, _ O) error { return only(c.LinkStatus(ctx, person)) }},
 		{"PartnerLinks", "", func(c C, _ O) error { return only(c.PartnerLinks(ctx, "")) }},
+		{"AllPartnerLinks", "", func(c C, _ O) error { return drain(c.AllPartnerLinks(ctx)) }},
+		{"Unlink", otherID, func(c C, _ O) error { return only(c.Unlink(ctx, person)) }},
 		{"EndLink", otherID, func(c C, _ O) error { return c.EndLink(ctx, link) }},
 
 		{"TestFeed", "", func(c C, _ O) error { return only(c.TestFeed(ctx)) }},
@@ -386,6 +391,7 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 		{"EnableWebhook", otherID, func(c C, _ O) error { return only(c.EnableWebhook(ctx, webhook)) }},
 		{"RemoveWebhook", otherID, func(c C, _ O) error { return c.RemoveWebhook(ctx, webhook) }},
 		{"AuditRows", "no-query", func(c C, _ O) error { return readAll(c.AuditRows(ctx, ndjson)) }},
+		{"AccessLog", "", func(c C, _ O) error { return drain(c.AccessLog(ctx, client.AccessLogQuery{Action: "POST /resolve"})) }},
 		{"Stream", "no-query headers-only", func(c C, _ O) error {
 			return readAll(c.Stream(ctx, client.Request{Path: "/audit/events?format=csv"}))
 		}},
@@ -396,6 +402,7 @@ func goMethods(t *testing.T, s *shop, public, private *proxy) []method {
 		{"EraseEvents", "", func(c C, _ O) error {
 			return only(c.EraseEvents(ctx, s.id, client.ErasureOrder{User: event.UserExternalID}))
 		}},
+		{"Erase", "", func(c C, _ O) error { return only(c.Erase(ctx, client.Person{User: "4712"})) }},
 		{"StartDomain", "", func(c C, _ O) error { return only(c.StartDomain(ctx, s.id, "next."+s.domain)) }},
 		{"CheckDomain", "", func(c C, _ O) error { return only(c.CheckDomain(ctx, s.id)) }},
 

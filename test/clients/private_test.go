@@ -50,7 +50,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 	bind.AddTXT(t, privateDomain, task["name"].(string), task["value"].(string))
 	anna.must("POST", issuer+"/domain/check", nil)
 	apiKey := anna.must("POST", issuer+"/api-keys", map[string]any{"label": "all", "scopes": []string{"manage", "events", "history"}})["apiKey"].(string)
-	shop, err := client.New(c.Node(0).URL, client.Options{APIKey: apiKey})
+	shop, err := client.New(c.Node(0).URL, client.Options{APIKey: apiKey, Patience: client.NoRetries})
 	c.Must(err)
 
 	dir := t.TempDir()

@@ -53,7 +53,7 @@ func TestBehindACache(t *testing.T) {
 	herald := r.newPublisher(0, "The Herald", "herald.test", newIssuerKey("herald"))
 	_, apiKey, err := r.Operator(0).CreateIssuer(t.Context(), "A platform")
 	r.Must(err)
-	ours, err := client.New(front, client.Options{})
+	ours, err := client.New(front, client.Options{Patience: client.NoRetries})
 	r.Must(err)
 	get := func(q read, headers ...string) readAnswer {
 		t.Helper()

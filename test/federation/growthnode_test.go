@@ -67,7 +67,7 @@ func startGrowingNode(t *testing.T) *growingNode {
 	var err error
 	browser := &http.Client{Transport: askingForPages{&http.Transport{DialContext: seam.DialContext}}}
 	t.Cleanup(browser.CloseIdleConnections)
-	g.reader, err = client.New(g.Node(oldHome).URL, client.Options{HTTP: browser})
+	g.reader, err = client.New(g.Node(oldHome).URL, client.Options{HTTP: browser, Patience: client.NoRetries})
 	g.Must(err)
 	g.startEvents()
 	return g

@@ -263,7 +263,7 @@ func testATheftOutlastsASecondMove(t *testing.T) {
 	e.Must(err)
 	apiKey, err := os.ReadFile(filepath.Join(e.dir, "new.key"))
 	e.Must(err)
-	home, err := client.New(e.Node(1).URL, client.Options{APIKey: strings.TrimSpace(string(apiKey))})
+	home, err := client.New(e.Node(1).URL, client.Options{APIKey: strings.TrimSpace(string(apiKey)), Patience: client.NoRetries})
 	e.Must(err)
 	_, err = home.RevokeKey(t.Context(), middle.Issuer.Party(), e.key, time.Now().Add(-time.Hour))
 	e.Must(err)

@@ -89,7 +89,7 @@ type newsroom struct {
 func (m *moving) newNewsroom(node int, name string, keys ...issuerKey) *newsroom {
 	issuer, apiKey, err := m.Operator(node).CreateIssuer(m.t.Context(), name)
 	m.Must(err)
-	home, err := client.New(m.Node(node).URL, client.Options{APIKey: apiKey})
+	home, err := client.New(m.Node(node).URL, client.Options{APIKey: apiKey, Patience: client.NoRetries})
 	m.Must(err)
 	d := &newsroom{id: issuer.ID, home: home, apiKey: apiKey}
 	m.addKeys(d, keys...)

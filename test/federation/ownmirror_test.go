@@ -71,7 +71,7 @@ func (m *ownMirror) start(settings ...string) *ownMirror {
 		}
 	}
 	m.node = n
-	m.Client, err = client.New(n.URL(), client.Options{HTTP: &http.Client{Transport: transport}})
+	m.Client, err = client.New(n.URL(), client.Options{HTTP: &http.Client{Transport: transport}, Patience: client.NoRetries})
 	m.w.Must(err)
 	return m
 }

@@ -21,7 +21,7 @@ import (
 
 // secondProcess starts another process of the first node, and returns its client.
 func (w *world) secondProcess(flags []string) *client.Client {
-	c, err := client.New(w.process(flags), client.Options{})
+	c, err := client.New(w.process(flags), client.Options{Patience: client.NoRetries})
 	w.Must(err)
 	return c
 }

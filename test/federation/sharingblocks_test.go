@@ -42,7 +42,7 @@ func TestALinkIsInForceOnlyWhileNoEndIsBlocked(t *testing.T) {
 		awaitWhole()
 
 		for node := range 3 {
-			operator, err := client.New(c.Node(node).Operator, client.Options{})
+			operator, err := client.New(c.Node(node).Operator, client.Options{Patience: client.NoRetries})
 			c.Must(err)
 			order := &market.Shop{Home: operator}
 			for _, target := range []string{blocked.Domain, blocked.ID} {

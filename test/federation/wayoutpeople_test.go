@@ -32,7 +32,7 @@ func (m *moving) newTeamBrowser() *teamBrowser {
 	jar, err := cookiejar.New(nil)
 	m.Must(err)
 	transport := &http.Transport{DialContext: seam.DialContext, DisableKeepAlives: true}
-	c, err := client.New(m.Node(oldHome).URL, client.Options{HTTP: &http.Client{Transport: transport, Jar: jar}})
+	c, err := client.New(m.Node(oldHome).URL, client.Options{HTTP: &http.Client{Transport: transport, Jar: jar}, Patience: client.NoRetries})
 	m.Must(err)
 	return &teamBrowser{Client: c, m: m}
 }

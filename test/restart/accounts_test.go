@@ -21,7 +21,7 @@ func (w *world) logIn(at *member, user string) *client.Client {
 	jar, err := cookiejar.New(nil)
 	w.must(err)
 	browser, err := client.New("https://"+at.domain,
-		client.Options{HTTP: &http.Client{Transport: w.browser.Transport, Jar: jar}})
+		client.Options{HTTP: &http.Client{Transport: w.browser.Transport, Jar: jar}, Patience: client.NoRetries})
 	w.must(err)
 	email := user + "@mail.test"
 	w.insist("log in", func(ctx context.Context) error {

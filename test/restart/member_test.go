@@ -69,9 +69,9 @@ func (w *world) newMember(domain string, number byte, peers string) *member {
 	w.must(w.names.Publish(domain, testnet.Domain{
 		TTL: 3600, Keys: []testnet.Key{keyOf(domain).published()}, Addresses: []netip.Addr{m.address},
 	}))
-	m.public, err = client.New("https://"+domain, client.Options{HTTP: w.browser})
+	m.public, err = client.New("https://"+domain, client.Options{HTTP: w.browser, Patience: client.NoRetries})
 	w.must(err)
-	m.operator, err = client.NewOperator("http://"+m.settings["operator_listen"], client.Options{HTTP: w.browser})
+	m.operator, err = client.NewOperator("http://"+m.settings["operator_listen"], client.Options{HTTP: w.browser, Patience: client.NoRetries})
 	w.must(err)
 	w.members[domain] = m
 	return m

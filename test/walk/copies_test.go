@@ -69,7 +69,7 @@ func (w twins) direct(m *member) *client.Client {
 	transport.DialContext = func(ctx context.Context, kind, _ string) (net.Conn, error) {
 		return seam.DialContext(ctx, kind, m.address.String()+":443")
 	}
-	c, err := client.New(m.url, client.Options{HTTP: &http.Client{Transport: transport}})
+	c, err := client.New(m.url, client.Options{HTTP: &http.Client{Transport: transport}, Patience: client.NoRetries})
 	w.must(err)
 	return c
 }

@@ -550,7 +550,7 @@ func (s *trader) move() {
 	s.exportSecret()
 	time.Sleep(2 * onePoll)
 	s.home, s.public = s.peer, false
-	operator, err := client.NewOperator("http://"+s.home.address.String()+":81", client.Options{HTTP: s.browser})
+	operator, err := client.NewOperator("http://"+s.home.address.String()+":81", client.Options{HTTP: s.browser, Patience: client.NoRetries})
 	s.must(err)
 	issuer, firstKey, err := operator.CreateIssuer(s.t.Context(), "Boots")
 	s.must(err)

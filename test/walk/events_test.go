@@ -73,7 +73,7 @@ func newSeller(t *testing.T, n *bubble.Network, seed uint64) *seller {
 	s.founders = allFounders[:2]
 	s.begin(t, n)
 	s.home, s.peer = s.member("a"), s.member("b")
-	operator, err := client.NewOperator("http://"+s.home.address.String()+":81", client.Options{HTTP: s.browser})
+	operator, err := client.NewOperator("http://"+s.home.address.String()+":81", client.Options{HTTP: s.browser, Patience: client.NoRetries})
 	s.must(err)
 	issuer, firstKey, err := operator.CreateIssuer(t.Context(), "Boots")
 	s.must(err)

@@ -283,7 +283,7 @@ func (m *member) wantOnly(f fault) {
 	if list := ownProblems(m.status().Problems); len(list) != 1 || list[0].Name != f.problem {
 		m.t.Errorf("mir status --json has the problems %v, want only %s", list, f.problem)
 	}
-	operator, err := client.NewOperator("http://"+m.address.String()+":81", client.Options{HTTP: m.browser})
+	operator, err := client.NewOperator("http://"+m.address.String()+":81", client.Options{HTTP: m.browser, Patience: client.NoRetries})
 	m.must(err)
 	metrics, err := operator.Metrics(m.t.Context())
 	m.must(err)

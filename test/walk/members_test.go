@@ -84,7 +84,7 @@ func (w *world) member(name string) *member {
 		m.settings["keep.domains"] = []string{"bakery.test"}
 	}
 	m.refresh()
-	m.public, err = client.New(m.url, client.Options{HTTP: w.browser})
+	m.public, err = client.New(m.url, client.Options{HTTP: w.browser, Patience: client.NoRetries})
 	w.must(err)
 	return m
 }

@@ -236,7 +236,7 @@ const defaultFlush = 200_000
 // contenderOf returns a node as a contender.
 func contenderOf(node cluster.Node, name string) *contender {
 	settle := func(ctx context.Context) error {
-		operator, err := client.NewOperator(node.Operator, client.Options{})
+		operator, err := client.NewOperator(node.Operator, client.Options{Patience: client.NoRetries})
 		if err != nil {
 			return err
 		}

@@ -101,7 +101,7 @@ func warmUp(ctx context.Context, nodes []*client.Client, claims []*protocol.Clai
 func clientsOf(c *cluster.Cluster) (nodes []*client.Client, closeIdle func(), err error) {
 	sender := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}, Timeout: catchUpPatience}
 	for _, node := range c.State().Nodes {
-		one, err := client.New(node.URL, client.Options{HTTP: sender})
+		one, err := client.New(node.URL, client.Options{HTTP: sender, Patience: client.NoRetries})
 		if err != nil {
 			return nil, nil, err
 		}

@@ -16,6 +16,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
@@ -38,11 +39,12 @@ func benchFeed(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	defer func() { err = errors.Join(err, c.Close()) }()
 	ctx, cancel := context.WithTimeout(ctx, feedPatience)
 	defer cancel()
-	operator, err := client.NewOperator(c.State().Nodes[0].Operator, client.Options{Patience: feedPatience})
+	options := client.Options{HTTP: retry.WhileBusy(feedPatience, client.DefaultTimeout)}
+	operator, err := client.NewOperator(c.State().Nodes[0].Operator, options)
 	if err != nil {
 		return nil, err
 	}
-	home, err := client.New(c.State().Nodes[0].URL, client.Options{Patience: feedPatience})
+	home, err := client.New(c.State().Nodes[0].URL, options)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
@@ -163,7 +164,7 @@ func (w *suite) joinUp(ctx context.Context, c *cluster.Cluster, nodes []*client.
 	}
 	for i, started := range c.State().Nodes {
 		// So many starting nodes overload a small machine, and then ask their clients to wait.
-		node, err := client.New(started.URL, client.Options{Patience: joinPatience})
+		node, err := client.New(started.URL, client.Options{HTTP: retry.WhileBusy(joinPatience, client.DefaultTimeout)})
 		if err != nil {
 			return err
 		}

@@ -204,7 +204,7 @@ func fillHome(ctx context.Context, node cluster.Node, data homeData) (issuers []
 // awaitDomains waits until the newcomer shows every issuer as verified, or until the deadline. It
 // returns how many issuers are left.
 func (j joining) awaitDomains(ctx context.Context, deadline time.Time) (int, error) {
-	node, err := client.New(j.State().Nodes[newcomer].URL, client.Options{})
+	node, err := client.New(j.State().Nodes[newcomer].URL, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return 0, err
 	}
@@ -227,7 +227,7 @@ func (j joining) awaitDomains(ctx context.Context, deadline time.Time) (int, err
 func awaitChanges(ctx context.Context, at cluster.Node, files int) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
 	defer cancel()
-	node, err := client.New(at.URL, client.Options{})
+	node, err := client.New(at.URL, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return err
 	}

@@ -163,7 +163,7 @@ func watchCatchUp(
 }
 
 func statusAt(ctx context.Context, url string) (*client.Status, error) {
-	operator, err := client.NewOperator(url, client.Options{})
+	operator, err := client.NewOperator(url, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return nil, err
 	}

@@ -62,7 +62,7 @@ func mirroredSizes(ctx context.Context, c *cluster.Cluster) (first, second int64
 	for {
 		var status [2]*client.Status
 		for i, node := range c.State().Nodes {
-			operator, err := client.NewOperator(node.Operator, client.Options{})
+			operator, err := client.NewOperator(node.Operator, client.Options{Patience: client.NoRetries})
 			if err == nil {
 				status[i], err = operator.Status(ctx)
 			}

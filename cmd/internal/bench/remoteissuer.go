@@ -33,7 +33,7 @@ func newRemoteSigner(ctx context.Context, node cluster.Node, name string) (*remo
 	if err != nil {
 		return nil, err
 	}
-	operator, err := client.NewOperator(node.Operator, client.Options{})
+	operator, err := client.NewOperator(node.Operator, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func newRemoteSigner(ctx context.Context, node cluster.Node, name string) (*remo
 	if err != nil {
 		return nil, err
 	}
-	home, err := client.New(node.URL, client.Options{})
+	home, err := client.New(node.URL, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return nil, err
 	}

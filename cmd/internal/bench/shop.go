@@ -65,10 +65,10 @@ func (w *suite) openShop(ctx context.Context, b build, store, visibility string)
 func (s *shop) register(ctx context.Context) (err error) {
 	state := s.cluster.State()
 	s.node = state.Nodes[0]
-	if s.operator, err = client.NewOperator(s.node.Operator, client.Options{}); err != nil {
+	if s.operator, err = client.NewOperator(s.node.Operator, client.Options{Patience: client.NoRetries}); err != nil {
 		return err
 	}
-	home, err := client.New(s.node.URL, client.Options{})
+	home, err := client.New(s.node.URL, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return err
 	}

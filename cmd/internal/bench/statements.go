@@ -188,7 +188,7 @@ func (n *statementsNode) peakMemory(ctx context.Context, name string, run func()
 func (n *statementsNode) start(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, provedWithin)
 	defer cancel()
-	reader, err := client.New(n.node().URL, client.Options{})
+	reader, err := client.New(n.node().URL, client.Options{Patience: client.NoRetries})
 	if err != nil {
 		return 0, err
 	}

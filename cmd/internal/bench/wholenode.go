@@ -52,10 +52,10 @@ func (w *suite) startNode(ctx context.Context, name string, settings ...string) 
 			err = errors.Join(err, n.close())
 		}
 	}()
-	if n.public, err = client.New(opened.URL(), client.Options{}); err != nil {
+	if n.public, err = client.New(opened.URL(), client.Options{Patience: client.NoRetries}); err != nil {
 		return nil, err
 	}
-	if n.operator, err = client.NewOperator(opened.Operator(), client.Options{}); err != nil {
+	if n.operator, err = client.NewOperator(opened.Operator(), client.Options{Patience: client.NoRetries}); err != nil {
 		return nil, err
 	}
 	if err := ready(ctx, []*client.Client{n.public}); err != nil {

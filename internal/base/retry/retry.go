@@ -59,6 +59,12 @@ type Transport struct {
 	Policy Policy
 }
 
+// WhileBusy returns a sender with which package client waits only for a busy node. It is for benchmarks and tests
+// that must notice a lost answer or a node that has died. The timeout is that of one attempt.
+func WhileBusy(patience, timeout time.Duration) *http.Client {
+	return &http.Client{Transport: &Transport{Policy: Policy{Patience: patience}}, Timeout: timeout}
+}
+
 // Request calls attempt until its outcome is final or the patience is used up. The only error is that
 // of a context that ends during a pause.
 func (p Policy) Request(ctx context.Context, attempt func() Outcome) error {

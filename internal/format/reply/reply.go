@@ -2,8 +2,11 @@
 // Proxies, caches and filters for robots answer with status 200 too, so the status proves nothing.
 //
 // A JSON answer must have the required member of its type, and must name the hash or the ID that was
-// asked for (routes.go). A stream must have the media type that was asked for, and must be whole
+// asked for (compare.go). A stream must have the media type that was asked for, and must be whole
 // (stream.go). A list must not lead back to one of its pages (cursors.go).
+//
+// routes.go describes each route once for package client and the commands: what its answer repeats, whether
+// the request may be sent again (repeat.go), and which command sends it.
 //
 // The checks require only what nodes have sent since 0.11. They compare no addresses or domains, which
 // a node may spell differently. They catch accidents, and not a node that lies: signed records and

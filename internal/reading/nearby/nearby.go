@@ -103,7 +103,7 @@ func New(list string, sender *http.Client, settings discovery.Config) (*Nodes, e
 
 func nodeAt(address string, sender http.Client) (Node, error) {
 	sender.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	c, err := client.New(address, client.Options{HTTP: &sender})
+	c, err := client.New(address, client.Options{HTTP: &sender, Patience: client.NoRetries})
 	if err != nil {
 		return Node{}, err
 	}

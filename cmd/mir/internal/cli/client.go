@@ -21,6 +21,7 @@ import (
 	"mirnode/internal/base/retry"
 	"mirnode/internal/base/rootcerts"
 	pinging "mirnode/internal/base/transport"
+	"mirnode/internal/format/reply"
 	"mirnode/internal/reading/nearby"
 	"mirnode/protocol"
 )
@@ -140,7 +141,7 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 			return nil, err
 		}
 	}
-	if logsRecord(method, path, answer.Status) {
+	if answer.Status/100 == 2 && reply.RouteOf(method, path).Effect == reply.Logs {
 		c.Wrote()
 	}
 	keyRefused := answer.Refuses(http.StatusUnauthorized) || answer.Refuses(http.StatusForbidden)

@@ -5,56 +5,11 @@ import (
 	"strings"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/format/reply"
 )
 
-// A node's hints name routes of its API. Users of this program need the commands for them.
-
-// commandOfRoute has the command for each route that a hint can name. A * stands for an ID or a placeholder.
-// A command repeats the ID of an assertion in place of its own *.
-var commandOfRoute = map[string]string{ //nolint:gosec // the names of routes are no credentials
-	"POST /admin/issuers":                          "mir admin issuer new",
-	"POST /admin/issuers/*/plan":                   "mir admin issuer plan ISSUER-ID PLAN",
-	"POST /admin/issuers/*/status":                 "mir admin issuer status ISSUER-ID STATUS",
-	"POST /assertions":                             "mir assert FILE --type TYPE",
-	"GET /assertions/*":                            "mir assertion get *",
-	"PATCH /assertions/*":                          "mir assertion edit *",
-	"POST /assertions/*/revoke":                    "mir assertion revoke *",
-	"POST /assertions/*/supersede":                 "mir assertion supersede *",
-	"GET /claims/*":                                "mir claim get CLAIM-ID",
-	"POST /events":                                 "mir events send FILE",
-	"GET /history":                                 "mir history",
-	"GET /issuers/*":                               "mir issuer show",
-	"GET /issuers/*/api-keys":                      "mir issuer api-key list",
-	"POST /issuers/*/api-keys":                     "mir issuer api-key new",
-	"DELETE /issuers/*/api-keys/*":                 "mir issuer api-key revoke KEY-ID",
-	"POST /issuers/*/api-keys/*/rotate":            "mir issuer api-key rotate KEY-ID",
-	"GET /issuers/*/assertions":                    "mir assertion list",
-	"POST /issuers/*/domain":                       "mir issuer verify-domain DOMAIN",
-	"POST /issuers/*/domain/check":                 "mir issuer verify-domain DOMAIN --check",
-	"GET /issuers/*/events/runs":                   "mir events undo",
-	"POST /issuers/*/events/key":                   "mir issuer events start",
-	"DELETE /issuers/*/events/key":                 "mir issuer events stop",
-	"POST /issuers/*/events/key/rotate":            "mir issuer events rotate",
-	"POST /issuers/*/events/subject-secret/export": "mir issuer events export-secret FILE",
-	"POST /issuers/*/events/subject-secret/import": "mir issuer events import-secret FILE",
-	"POST /issuers/*/keys":                         "mir issuer key new",
-	"POST /issuers/*/keys/challenge":               "mir issuer key new",
-	"POST /issuers/*/keys/*/revoke":                "mir issuer key revoke FINGERPRINT",
-	"GET /issuers/*/runs":                          "mir issuer runs",
-	"GET /issuers/*/runs/*":                        "mir assertion revoke --run RUN --dry-run",
-	"GET /issuers/*/signing-keys":                  "mir issuer key team",
-	"GET /issuers/*/usage":                         "mir issuer usage",
-	"GET /links":                                   "mir link list",
-	"GET /log/forks":                               "mir log forks",
-	"GET /orgs":                                    "mir org list",
-	"GET /orgs/*":                                  "mir org show ORG",
-	"GET /peers":                                   "mir status --verbose",
-	"GET /webhooks":                                "mir webhook list",
-	// No command of ours prints these.
-	"GET /coverage":  "curl NODE-URL/coverage",
-	"GET /log/heads": "curl NODE-URL/log/heads",
-	"GET /node":      "curl NODE-URL/node",
-}
+// A node's hints name routes of its API. Users of this program need the commands for them, which
+// package reply has in its table of routes.
 
 // rewordedHints are the hints that need more than a command in place of a route.
 var rewordedHints = []struct {
@@ -93,10 +48,12 @@ func InCommands(hint string) string {
 		hint = reworded.hint.ReplaceAllString(hint, reworded.command)
 	}
 	return wholeRoute.ReplaceAllStringFunc(hint, func(route string) string {
-		command, found := commandOfRoute[routeID.ReplaceAllString(route, "*")]
-		if !found {
+		pattern := routeID.ReplaceAllString(route, "*")
+		method, path, _ := strings.Cut(pattern, " ")
+		known := reply.RouteOf(method, path)
+		if known.Pattern != pattern || known.Command == "" {
 			return route
 		}
-		return strings.Replace(command, "*", cmp.Or(assertionID.FindString(route), "ASSERTION-ID"), 1)
+		return strings.Replace(known.Command, "*", cmp.Or(assertionID.FindString(route), "ASSERTION-ID"), 1)
 	})
 }

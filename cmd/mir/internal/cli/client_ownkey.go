@@ -92,7 +92,7 @@ func (c *Client) HasScope(scope string) (has, known bool) {
 // `mir issuer` need the scope manage, which the key of a shop's server lacks. c may be nil.
 func (c *Client) judgeKey(fault *Fault) {
 	// Unless the node says otherwise, a key that needs a new one beside it cannot create that one.
-	fault.needsOtherKey = strings.Contains(fault.Hint, commandOfRoute["POST /issuers/*/api-keys"])
+	fault.needsOtherKey = strings.Contains(fault.Hint, reply.RouteOf(http.MethodPost, "/issuers/*/api-keys").Command)
 	gaveKey := c != nil && !c.asksOwnKey && c.APIKey != "" && c.cmd.Flags().Changed(FlagAPIKeyFile)
 	if !gaveKey || fault.Refusal.Status != http.StatusForbidden || !strings.Contains(fault.Hint, "mir issuer ") {
 		return

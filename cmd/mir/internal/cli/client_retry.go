@@ -5,30 +5,22 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net"
-	"net/http"
-	"path"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/internal/base/retry"
+	"mirnode/internal/format/reply"
 )
 
 // This file decides, for all commands, when a request is sent again.
 
-const (
-	// FlagRetryFor bounds how long each request is repeated. It never cuts an attempt short.
-	FlagRetryFor = "retry-for"
-	// defaultPatience outlasts a node's wait for its peers after a restart.
-	defaultPatience = time.Minute
-)
+// FlagRetryFor bounds how long each request is repeated. It never cuts an attempt short.
+const FlagRetryFor = "retry-for"
 
 // AddRetryFlag gives a command --retry-for, unless it has it already.
-func AddRetryFlag(cmd *cobra.Command) { AddRetryFlagWithDefault(cmd, defaultPatience) }
+func AddRetryFlag(cmd *cobra.Command) { AddRetryFlagWithDefault(cmd, client.DefaultPatience) }
 
 // AddRetryFlagWithDefault gives a command --retry-for with a default other than a minute. Call it
 // before adding the flags that name the node.
@@ -45,39 +37,12 @@ func AddRetryFlagWithDefault(cmd *cobra.Command, patience time.Duration) {
 func RetryFor(cmd *cobra.Command) time.Duration {
 	patience, err := cmd.Flags().GetDuration(FlagRetryFor)
 	if err != nil { // the command lacks the flag
-		patience = defaultPatience
+		patience = client.DefaultPatience
 	}
 	if wait, _ := cmd.Flags().GetDuration("wait"); wait > 0 && !cmd.Flags().Changed(FlagRetryFor) {
 		return min(patience, wait)
 	}
 	return patience
-}
-
-// repeatablePosts are the paths at which a second POST changes nothing that matters, and still gets a
-// useful answer. Routes that create a secret or use up a challenge do not belong here.
-var repeatablePosts = []string{
-	"/claims", "/claims/batch", "/events", "/resolve", "/verify", "/records/fetch", "/declarations/*",
-	"/assertions", "/assertions/batch", "/assertions/check", "/assertions/lookup", "/assertions/similar",
-	"/assertions/*/revoke", "/assertions/*/supersede", "/assertions/*/content-code",
-	"/issuers/*/keys/challenge", "/issuers/*/keys/*/revoke", "/issuers/*/domain", "/issuers/*/domain/check",
-	"/issuers/*/events/key", "/issuers/*/events/key/export", "/issuers/*/events/subject-secret/export",
-	"/issuers/*/events/subject-secret/import",
-	"/issuers/*/runs/*/undo", "/issuers/*/events/runs/*/undo",
-	"/issuers/*/attention/dismiss", "/feed/acknowledge", "/webhooks/*/enable",
-	"/auth/device", "/auth/token", "/auth/logout",
-}
-
-// safeToRepeat reports whether a request may be sent again although the node may have carried it out.
-// A DELETE may not, because the second one would be refused.
-func safeToRepeat(method, target string) bool {
-	if method != http.MethodPost {
-		return method != http.MethodDelete
-	}
-	target, _, _ = strings.Cut(target, "?")
-	return slices.ContainsFunc(repeatablePosts, func(pattern string) bool {
-		matches, _ := path.Match(pattern, target) // the patterns are valid
-		return matches
-	})
 }
 
 // Policy returns the client's rules for sending something again.
@@ -95,30 +60,8 @@ func (c *Client) again(o retry.Outcome) bool {
 		}
 		return o.Busy()
 	}
-	if c.cmd.Context().Err() != nil || errors.Is(o.Err, context.Canceled) || isLasting(o.Err) {
-		return false
-	}
-	timedOut := errors.Is(o.Err, context.DeadlineExceeded) && !neverSent(o.Err)
-	if timedOut && c.HTTP.Timeout >= c.Patience { // this attempt alone has used up the patience
-		return false
-	}
 	expected := c.cmd.Flags().Changed(FlagRetryFor) || c.contacts.hasAnswered(c.Base)
-	return expected && (neverSent(o.Err) || safeToRepeat(o.Method, o.Path))
-}
-
-// isLasting reports whether waiting cannot cure the error of a request.
-func isLasting(err error) bool {
-	if err == nil {
-		return false
-	}
-	wrongTLS, _ := tlsProblem(err)
-	return wrongTLS != "" || errors.Is(err, client.ErrAnswer)
-}
-
-// neverSent reports whether a request has failed before there was a connection.
-func neverSent(err error) bool {
-	failed, ok := errors.AsType[*net.OpError](err)
-	return ok && failed.Op == "dial"
+	return expected && c.cmd.Context().Err() == nil && reply.MayRepeat(o, c.HTTP.Timeout, c.Patience)
 }
 
 func (c *Client) noteWaiting(o retry.Outcome, pause time.Duration) {
@@ -144,12 +87,7 @@ func outcomeOf(err error) retry.Outcome {
 // request.
 func AnswerLost(err error) bool {
 	_, notSent := errors.AsType[notSentError](err)
-	return !notSent && isLost(outcomeOf(err))
-}
-
-// isLost reports whether an attempt may have reached the node without getting an answer.
-func isLost(o retry.Outcome) bool {
-	return o.Unanswered() && !neverSent(o.Err) && !isLasting(o.Err)
+	return !notSent && reply.IsLost(outcomeOf(err))
 }
 
 // explainLoss sets the hint of an error if the answer to a request that cannot be repeated was lost.
@@ -157,7 +95,8 @@ func explainLoss(method, target string, err error) error {
 	if errors.Is(outcomeOf(err).Err, context.Canceled) {
 		return err // Run knows whether the request was on its way
 	}
-	if fault, ok := errors.AsType[*Fault](err); ok && AnswerLost(err) && !safeToRepeat(method, target) {
+	sentOnce := reply.RouteOf(method, target).Effect == reply.Once
+	if fault, ok := errors.AsType[*Fault](err); ok && AnswerLost(err) && sentOnce {
 		if fault.Refusal == nil || fault.Refusal.Hint == "" {
 			fault.Hint = "The node may have carried out the request, so it was not sent again. Check its effect " +
 				"before you repeat the command."

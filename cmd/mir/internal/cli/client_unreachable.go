@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"mirnode/internal/format/reply"
 )
 
 // Unreachable returns the error for a node that gave no answer: it is not there, or TLS failed. If the
@@ -128,17 +130,13 @@ func IsNoAnswer(err error) bool {
 // Unwrap returns the explanation.
 func (e noAnswerError) Unwrap() error { return e.error }
 
-// plainToTLS is part of an HTTP client's error when a server answers with a TLS record (alert or
-// handshake, RFC 8446 section 5.1).
-const plainToTLS = `malformed HTTP response "\x15\x03`
-
 // tlsProblem explains a TLS error; "" if TLS is not the cause.
 func tlsProblem(err error) (problem, hint string) {
 	const trust = "If that authority is your own, trust it with --" + FlagCAFile + " FILE (env " + envCAFile + ")."
 	if errors.Is(err, http.ErrSchemeMismatch) {
 		return "speaks HTTP, not HTTPS", "Write its URL with http://."
 	}
-	if strings.Contains(err.Error(), plainToTLS) {
+	if reply.WantsTLS(err) {
 		return "speaks HTTPS, not HTTP", "Write its URL with https://; --" + FlagCAFile +
 			" FILE trusts an authority of your own."
 	}

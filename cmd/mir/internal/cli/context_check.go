@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/reply"
 )
 
 // This file keeps a command from acting for the wrong issuer. If the API key and the issuer
@@ -149,7 +150,7 @@ func (c *Client) BeforeWriting() error {
 func (c *Client) guard(method, path string) (err error) {
 	switch {
 	case !c.actsForIssuer() || c.asksOwnKey:
-	case onlyReads(method, path):
+	case reply.RouteOf(method, path).Effect == reply.Reads:
 		err = c.context.checkGivenKey(c)
 	default:
 		err = c.BeforeWriting()

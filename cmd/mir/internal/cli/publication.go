@@ -1,29 +1,21 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
-	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/retry"
+	"mirnode/internal/format/reply"
 )
 
 // A command that has added records to a node's log ends with a warning if no other node has them. The
 // warning never changes the exit code, because the node has accepted the records.
-
-// loggingRoute matches the paths of the requests that log a signer's records.
-var loggingRoute = lazyregexp.New(
-	`^/((claims|assertions)(/batch)?|declarations/[^/]+|(assertions|issuers)/.+/(revoke|supersede|content-code))(\?|$)`)
 
 const (
 	// publicationTimeout is longer than a node waits for its peers.
@@ -73,27 +65,12 @@ func (c *Client) Wrote() {
 // noteEffect notes whether an attempt has changed anything at the client's node, or may have.
 func (c *Client) noteEffect(o retry.Outcome) {
 	switch {
-	case onlyReads(cmp.Or(o.Method, http.MethodGet), o.Path):
+	case reply.RouteOf(o.Method, o.Path).Effect == reply.Reads:
 	case o.Status/100 == 2:
 		writesOf(c.cmd.Context()).accepted.Store(true)
-	case isLost(o):
+	case reply.IsLost(o):
 		writesOf(c.cmd.Context()).unanswered.Store(true)
 	}
-}
-
-// onlyReads reports whether a request is a question, which some routes take by POST.
-func onlyReads(method, path string) bool {
-	route, _, _ := strings.Cut(path, "?")
-	questions := []string{
-		"/assertions/check", "/assertions/lookup", "/assertions/similar", "/assertions/states",
-		"/auth/device", "/partners/link/status", "/records/fetch", "/resolve", "/verify",
-	}
-	return method == http.MethodGet || method == http.MethodHead || slices.Contains(questions, route)
-}
-
-// logsRecord reports whether a request with that answer has added a record to the node's log.
-func logsRecord(method, path string, status int) bool {
-	return method == http.MethodPost && status/100 == 2 && loggingRoute.MatchString(path)
 }
 
 // notePublication warns if no other node has the records of the client's node. It says nothing if the
@@ -101,7 +78,7 @@ func logsRecord(method, path string, status int) bool {
 func (c *Client) notePublication(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, publicationTimeout)
 	defer cancel()
-	node, err := client.New(c.Base.String(), client.Options{HTTP: c.HTTP, UserAgent: "mir"})
+	node, err := client.New(c.Base.String(), client.Options{HTTP: c.HTTP, UserAgent: "mir", Patience: client.NoRetries})
 	if err != nil {
 		return
 	}

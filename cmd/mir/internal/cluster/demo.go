@@ -92,7 +92,8 @@ func newDemo(out io.Writer, state cluster.State, run clusterOptions) (*demo, err
 		run: run, api: &http.Client{Timeout: demoTimeout}, clients: make(map[string]*client.Client),
 	}
 	for _, node := range state.Nodes {
-		if d.clients[node.Domain], err = client.New(node.URL, client.Options{HTTP: d.api}); err != nil {
+		options := client.Options{HTTP: d.api, Patience: client.NoRetries}
+		if d.clients[node.Domain], err = client.New(node.URL, options); err != nil {
 			return nil, err
 		}
 	}

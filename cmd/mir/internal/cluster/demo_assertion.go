@@ -91,7 +91,7 @@ func (d *demo) issuer(ctx context.Context) (issuer demoPublisher, err error) {
 
 // makeIssuer creates the issuer as the node's operator, and stores it.
 func (d *demo) makeIssuer(ctx context.Context) (issuer demoPublisher, err error) {
-	operator, err := client.NewOperator(d.node.Operator, client.Options{HTTP: d.api})
+	operator, err := client.NewOperator(d.node.Operator, client.Options{HTTP: d.api, Patience: client.NoRetries})
 	if err != nil {
 		return issuer, err
 	}

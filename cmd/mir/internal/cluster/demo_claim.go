@@ -106,7 +106,7 @@ func (d *demo) dropEarlierLookUp(ctx context.Context) error {
 	if !d.hadKey {
 		return nil
 	}
-	operator, err := client.New(d.node.Operator, client.Options{HTTP: d.api})
+	operator, err := client.New(d.node.Operator, client.Options{HTTP: d.api, Patience: client.NoRetries})
 	if err != nil {
 		return err
 	}

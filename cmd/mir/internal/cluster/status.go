@@ -76,7 +76,7 @@ func askPeers(ctx context.Context, nodes []cluster.Node) map[string]knownPeers {
 			continue
 		}
 		all.Go(func() {
-			node, err := client.New(n.URL, client.Options{HTTP: sender})
+			node, err := client.New(n.URL, client.Options{HTTP: sender, Patience: client.NoRetries})
 			if err == nil {
 				answers[i], err = getPeers(ctx, node)
 			}

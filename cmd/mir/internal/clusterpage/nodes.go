@@ -35,7 +35,7 @@ func (p *Page) ask(ctx context.Context, node cluster.Node, request client.Reques
 	if node.Status != cluster.Running { // a paused node would let the request hang
 		return answer{}
 	}
-	api, err := client.New(node.URL, client.Options{HTTP: p.sender})
+	api, err := client.New(node.URL, client.Options{HTTP: p.sender, Patience: client.NoRetries})
 	if err != nil {
 		return answer{}
 	}

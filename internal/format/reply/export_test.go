@@ -1,0 +1,4 @@
+package reply
+
+// Routes is the table of routes.
+var Routes = routes
