@@ -54,6 +54,7 @@ func TestJobs(t *testing.T) {
 	testtier.Scenario(t)
 	nodes, mails := startWithPeople(t, 1, func(*testnet.Network) []string { return nil })
 	for name, do := range map[string]runner{
+		"go":         runJobsInGo,
 		"javascript": runJobsInJavaScript,
 	} {
 		t.Run(name, func(t *testing.T) {
