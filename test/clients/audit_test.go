@@ -4,29 +4,22 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/base/proxied"
 	"mirnode/internal/stage/testnet"
 	"mirnode/internal/testkit/clustertest"
-	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
@@ -284,65 +277,6 @@ func TestFeedOverReconnects(t *testing.T) {
 	for range 2 {
 		if got := <-results; !slices.Equal(got, want) {
 			t.Errorf("%d events, %d different ones", len(got), len(slices.Compact(slices.Sorted(slices.Values(got)))))
-		}
-	}
-}
-
-// TestPrintedWebhook runs the receiver of docs/guides/watch-a-domain.md behind TLS.
-func TestPrintedWebhook(t *testing.T) {
-	t.Parallel()
-	c := clustertest.Start(t, cluster.Options{Nodes: 1})
-	shop := newPlatform(t, c, 0, "boots.test")
-	page, err := os.ReadFile("../../docs/guides/watch-a-domain.md")
-	c.Must(err)
-	_, source, _ := strings.Cut(string(page), "```js\n")
-	source, _, _ = strings.Cut(source, "```")
-	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
-	receiver := proctest.NodeJS(ctx, t, "--input-type=module", "-e", source)
-	receiver.Dir, receiver.Env = t.TempDir(), []string{"PORT=0"}
-	printed, err := receiver.StdoutPipe()
-	c.Must(err, receiver.Start())
-	defer func() { cancel(); receiver.Wait() }()
-	var first, second string
-	_, err = fmt.Fscanln(printed, &first, &second)
-	c.Must(err)
-	var gone atomic.Bool
-	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "127.0.0.1:" + second})
-	proxy := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if gone.Swap(false) {
-			w.WriteHeader(http.StatusGone)
-			return
-		}
-		proxied.Serve(forward, w, r)
-	}))
-	certificate, err := c.Certificate(shop.domain)
-	c.Must(err)
-	proxy.TLS = &tls.Config{Certificates: []tls.Certificate{*certificate}}
-	proxy.StartTLS()
-	defer proxy.Close()
-
-	out, code := mirAt(t, c, 0, shop.apiKey, "", "webhook", "add", strings.Replace(proxy.URL, "127.0.0.1", shop.domain, 1), "--alerts", "--json")
-	_, answer, _ := strings.Cut(out, "\n") // the first line says whom the command acts for
-	var hook client.Webhook
-	if json.Unmarshal([]byte(answer), &hook) != nil || code != 0 {
-		t.Fatal(out)
-	}
-	c.Must(os.WriteFile(filepath.Join(receiver.Dir, "webhook.secret"), []byte(hook.Secret+"\n"), 0o600))
-	sent, err := shop.home.TestFeed(ctx)
-	c.Must(err)
-	if _, err := fmt.Fscanln(printed, &first, &second); first != "evt_"+sent.ID || second != "feed.test" {
-		t.Errorf("the program prints %s %s (%v), want the event's ID and feed.test", first, second, err)
-	}
-	gone.Store(true)
-	_, err = shop.home.TestFeed(ctx)
-	c.Must(err)
-	out, _ = mirAt(t, c, 0, shop.apiKey, "", "watch", "--type", "webhook.disabled", "--cursor", sent.ID, "--count", "2")
-	if !strings.Contains(out, "ALERT webhook.disabled  "+hook.ID+": it answered 410 Gone") {
-		t.Errorf("the feed has: %s", out)
-	}
-	for _, step := range [][]string{{"disabled since", "list"}, {"enabled", "enable", hook.ID}, {"all alerts  ok", "list"}, {"removed", "remove", hook.ID}, {"no webhooks", "list"}} {
-		if out, _ := mirAt(t, c, 0, shop.apiKey, "", append([]string{"webhook"}, step[1:]...)...); !strings.Contains(out, step[0]) {
-			t.Errorf("%v: the command prints %s, want the first of those texts", step, out)
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -151,18 +150,18 @@ func testManualsPrograms(t *testing.T, s *shop) {
 	}{
 		{"guides/send-events.md", "send.php", testtier.Program(t, "php"), event},
 		{"guides/send-events.md", "send.mjs", proctest.NodeProgram(t), event},
+		{"guides/send-events.md", "send.go", "go", event},
 		{"reference/api.md", "say.mjs", proctest.NodeProgram(t), nil},
 	} {
-		page, err := os.ReadFile(filepath.Join("..", "..", "docs", program.page))
-		s.nodes.Must(err)
-		source := regexp.MustCompile("(?s)`" + program.file + "`:\n\n```\\w+\n(.*?)```").FindSubmatch(page)
-		if source == nil {
-			t.Fatalf("%s has no program called %s", program.page, program.file)
+		source := saveProgram(t, program.page, program.file, dir)
+		line := []string{program.runner, source}
+		if program.runner == "go" {
+			line = []string{buildProgram(t, ".", source)}
 		}
-		s.nodes.Must(os.WriteFile(filepath.Join(dir, program.file), source[1], 0o600))
+		line = append(line, program.args...)
 		p := newProxy(t, s.nodes.Node(0).URL)
 		for _, fault := range []string{"none", "html", "object", "301", "sign-in"} {
-			command := proctest.Command(t.Context(), t, program.runner, append([]string{program.file}, program.args...)...)
+			command := proctest.Command(t.Context(), t, line[0], line[1:]...)
 			node := p.url + "/" + fault
 			code, output := s.finish(command, dir, "MIR_NODE="+node, "NODE="+node, "ISSUER="+s.id, "API_KEY="+s.apiKey)
 			if (code == 0) != (fault == "none") {
