@@ -26,6 +26,13 @@ func TestPackageTypesAreCurrent(t *testing.T) {
 	}
 }
 
+func TestPackageRepeatsWhatIsSafe(t *testing.T) {
+	script := proctest.NodeJS(t.Context(), t, filepath.Join("testdata", "repeats.test.mjs"))
+	if out, err := script.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // testPackage installs the tarball of `npm pack` into an empty project without a network, checks the
 // types of a program against it, and runs that program against a node.
 func testPackage(t *testing.T, nodes *clustertest.Cluster) {

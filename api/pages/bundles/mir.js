@@ -2675,6 +2675,63 @@ async function verifyLookup(answer, hash, options) {
   return { ...conclude(q), issuers, formerDomains, uncovered, unproved, unnamed, positions };
 }
 
+// js/deadline.js
+var LONGEST_TIMER = 2 ** 31 - 1;
+var Deadline = class {
+  #at;
+  #signal;
+  /** The time runs from now. @param {Limits} [limits] */
+  constructor({ timeout = Infinity, signal } = {}) {
+    if (typeof timeout !== "number" || Number.isNaN(timeout)) throw new TypeError("timeout must be in milliseconds");
+    this.#at = performance.now() + timeout;
+    this.#signal = signal;
+  }
+  /** Returns the milliseconds that are left, which may be Infinity. */
+  left() {
+    return Math.max(this.#at - performance.now(), 0);
+  }
+  /** Throws if the call has to end. */
+  check() {
+    this.#signal?.throwIfAborted();
+    if (this.left() === 0) throw new DOMException("The call has reached its timeout", "TimeoutError");
+  }
+  /**
+   * Returns the result of some work, or throws as soon as the call has to end. The work's signal tells it to stop.
+   * @template T
+   * @param {(signal: AbortSignal) => Promise<T>} work
+   * @param {number} [most] the milliseconds that this work may take
+   * @returns {Promise<T>}
+   */
+  async within(work, most = Infinity) {
+    this.check();
+    const limit = Math.ceil(Math.min(this.left(), most));
+    const causes = [this.#signal, limit <= LONGEST_TIMER ? AbortSignal.timeout(limit) : void 0];
+    const stop = new AbortController();
+    const abort = (event) => stop.abort(
+      /** @type {AbortSignal} */
+      event.target.reason
+    );
+    for (const cause of causes) cause?.addEventListener("abort", abort);
+    try {
+      return await new Promise((resolve2, reject) => {
+        stop.signal.addEventListener("abort", () => reject(stop.signal.reason));
+        work(stop.signal).then(resolve2, reject);
+      });
+    } finally {
+      for (const cause of causes) cause?.removeEventListener("abort", abort);
+    }
+  }
+  /** Waits, or throws as soon as the call has to end. @param {number} milliseconds */
+  async pause(milliseconds) {
+    await this.within(
+      (signal) => new Promise((resolve2) => {
+        const timer = setTimeout(resolve2, milliseconds);
+        signal.addEventListener("abort", () => clearTimeout(timer));
+      })
+    );
+  }
+};
+
 // js/mir/address.js
 var OWN_PATH = new RegExp(
   "^/(\\.well-known|a|account|assertions|auth|badge|claims|coverage|docs|domains|events|healthz|history|issuers|js|link|log|login|logs|manual|node|openapi\\.json|peers|portal|proof|readyz|shared|sign|static|status|v1|verify)(/|$)"
@@ -2699,17 +2756,18 @@ function keyDocumentOf(domain, { keys, keyFacts = [], agreement }) {
 }
 
 // js/mir/node.js
-function keysAt(node) {
+function keysAt(node, limits) {
+  const deadline = new Deadline(limits);
   const found = /* @__PURE__ */ new Map();
-  async function ask(domain) {
-    const answer = await fetch(new URL(`${baseOf(node)}/domains/${encodeURIComponent(domain)}/keys`));
+  async function ask(domain, signal) {
+    const answer = await fetch(new URL(`${baseOf(node)}/domains/${encodeURIComponent(domain)}/keys`), { signal });
     const report = await answer.json();
     if (!answer.ok) throw new Error(`the keys of ${domain}: ${report.error ?? "the domain does not answer"}`);
     return keyDocumentOf(domain, report);
   }
   return (domain) => {
     if (!found.has(domain)) {
-      const asking = ask(domain);
+      const asking = deadline.within((signal) => ask(domain, signal));
       found.set(domain, asking);
       asking.catch(() => found.delete(domain));
     }
@@ -2903,7 +2961,7 @@ function newRunId() {
 function runHeaders(id, source) {
   return { "Mir-Run": id, ...source && { "Mir-Run-Source": encodeURIComponent(source.toWellFormed()) } };
 }
-async function revokeRun({ read, sign, send, errorOf: errorOf2, retry = (attempt) => attempt(), onProgress }) {
+async function revokeRun({ read, sign, send, errorOf: errorOf2, retry, onProgress }) {
   const counts = { revoked: 0, replaced: 0 };
   async function revoke(waiting) {
     const writes = [];
@@ -2916,7 +2974,7 @@ async function revokeRun({ read, sign, send, errorOf: errorOf2, retry = (attempt
         waiting.delete(assertionId);
         counts.revoked++;
       } else {
-        failure ??= errorOf2(results[index] ?? { status: 502, error: "the answer to a revocation is missing" });
+        failure ??= errorOf2(results[index] ?? { index, status: 502, error: "the answer to a revocation is missing" });
       }
     }
     onProgress?.(counts.revoked);
@@ -2941,6 +2999,379 @@ async function revokeRun({ read, sign, send, errorOf: errorOf2, retry = (attempt
   } while (cursor);
   if (refusal) throw refusal;
   return counts;
+}
+
+// js/sequence.js
+function sequenceOf(items, check) {
+  let hasBegun = false;
+  const collected = Promise.resolve().then(async () => {
+    if (hasBegun) throw new TypeError("either iterate over the results or await them, but not both");
+    hasBegun = true;
+    const all = [];
+    for await (const item of items) all.push(item);
+    return all;
+  });
+  const checked = collected.then((all) => {
+    check?.(all);
+    return all;
+  });
+  async function* fromMemory() {
+    yield* await collected;
+  }
+  return Object.assign(checked, {
+    [Symbol.asyncIterator]() {
+      checked.catch(() => {
+      });
+      if (hasBegun) return fromMemory();
+      hasBegun = true;
+      return items;
+    }
+  });
+}
+async function* inParts(items, size) {
+  let part = [];
+  for await (const item of items) {
+    if (part.push(item) < size) continue;
+    yield part;
+    part = [];
+  }
+  if (part.length > 0) yield part;
+}
+async function* fromPages(read, cursor) {
+  const used = /* @__PURE__ */ new Set();
+  do {
+    used.add(cursor);
+    const { items, next } = await read(cursor);
+    if (next && used.has(next)) throw new Error("something other than a node answered: it repeats an earlier page");
+    yield* items;
+    cursor = next;
+  } while (cursor);
+}
+
+// js/retry.js
+var SECOND = 1e3;
+var SLOWEST_POLL = 4 * SECOND;
+async function repeat(attempt, { patience, waitAfter: waitAfter2, deadline = new Deadline() }) {
+  let left = patience;
+  for (let poll = SECOND; ; poll = Math.min(2 * poll, SLOWEST_POLL)) {
+    const began = performance.now();
+    try {
+      return await attempt();
+    } catch (error) {
+      const seconds = waitAfter2(error);
+      if (seconds === void 0) throw error;
+      if (Object(error).progress) left = patience;
+      else left -= SECOND * Math.floor((performance.now() - began) / SECOND);
+      const pause = Math.max(seconds ? seconds * SECOND : Math.min(poll, left), SECOND);
+      const hasTime = pause <= left && pause < deadline.left();
+      if (!hasTime) throw error;
+      left -= pause;
+      await deadline.pause(pause);
+    }
+  }
+}
+
+// js/mir/confirm.js
+var ANY = void 0;
+function confirmed(answer, wanted) {
+  for (const [member, text] of Object.entries(wanted)) {
+    const value = member.split(".").reduce((object, name) => object?.[name], answer);
+    if (typeof value !== "string" && !Array.isArray(value)) {
+      throw new Error(`something other than a node answered: the answer has no ${member}`);
+    }
+    if (text && String(value).toLowerCase() !== String(text).toLowerCase()) {
+      throw new Error(`something other than a node answered: the answer is not about ${text}`);
+    }
+  }
+  return answer;
+}
+function idOfClaim(claim) {
+  try {
+    const { sig } = typeof claim === "string" ? JSON.parse(claim) : claim;
+    return `claim_${hex(sha256(sig))}`;
+  } catch {
+    return void 0;
+  }
+}
+function idOfAssertion(payload) {
+  try {
+    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
+    return `assertion_${hex(sha256(canonical(parse(bytesOf(text), 8), false).text))}`;
+  } catch {
+    return void 0;
+  }
+}
+
+// js/mir/refusal.js
+var isTemporary = (status) => status === 408 || status === 429 || status >= 500;
+var NodeError = class extends Error {
+  /**
+   * @param {{status: number, headers: Headers}} response
+   * @param {{error?: string, hint?: string, code?: string, withheld?: import("./api.js").Withheld}} answer
+   */
+  constructor(response, answer) {
+    super(answer.error ?? `the node answered with status ${response.status}`);
+    this.name = "NodeError";
+    this.status = response.status;
+    this.code = answer.code;
+    this.hint = answer.hint;
+    this.withheld = answer.withheld;
+    this.temporary = isTemporary(response.status);
+    this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
+    this.requestId = response.headers.get("X-Request-Id") ?? void 0;
+    this.results = void 0;
+  }
+};
+function errorOf(response, answer) {
+  const isRefusal = typeof answer?.error === "string" && typeof answer.hint === "string";
+  if (isRefusal) return new NodeError(response, answer);
+  if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
+  return new Error(`something other than a node answered with status ${response.status}`);
+}
+function errorOfItem(result, headers = new Headers({ "Retry-After": String(result.retryAfter ?? 0) })) {
+  return new NodeError({ status: result.status, headers }, result);
+}
+
+// js/mir/call.js
+var MAX_WAY_BACK = 250;
+var REPEATED_STATUSES = [408, 429, 502, 503, 504];
+var TLS_FAULT = /CERT|^ERR_(?:TLS|SSL)_|^UNABLE_TO_/;
+var unanswered = /* @__PURE__ */ new WeakSet();
+function waitAfter(error) {
+  if (!(error instanceof NodeError)) {
+    return unanswered.has(Object(error)) && !TLS_FAULT.test(Object(error).cause?.code) ? 0 : void 0;
+  }
+  if (!REPEATED_STATUSES.includes(error.status) || error.code === "KEY_NOT_FOUND") return void 0;
+  return error.retryAfter ?? 0;
+}
+function jsonOf(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return void 0;
+  }
+}
+var Call = class {
+  #connection;
+  #deadline;
+  #patience;
+  /** @param {Connection} connection @param {import("./client.js").CallOptions} [options] */
+  constructor(connection, { timeout, signal, retryFor = connection.retryFor } = {}) {
+    this.#connection = connection;
+    this.#deadline = new Deadline({ timeout, signal });
+    this.#patience = retryFor;
+  }
+  /**
+   * Sends a request once, and throws unless its status is a success. `answer` is undefined if the text is not JSON.
+   * @param {Request} request
+   * @returns {Promise<{answer: any, text: string, headers: Headers}>}
+   */
+  async exchange({ method, path, body, headers: own, tellsWait }) {
+    const { url, apiKey, timeout, runHeaders: runHeaders2 } = this.#connection;
+    const headers = new Headers({ Accept: "application/json", ...method === "POST" && runHeaders2, ...own });
+    if (apiKey) headers.set("X-Api-Key", apiKey);
+    if (body !== void 0) headers.set("Content-Type", "application/json");
+    if (tellsWait) {
+      const left = Math.min(this.#deadline.left(), timeout);
+      headers.set("Mir-Wait", String(Math.max(Math.floor(left - Math.min(left / 4, MAX_WAY_BACK)), 1)));
+    }
+    const content = typeof body === "object" ? JSON.stringify(body) : body;
+    const ask = async (signal) => {
+      const response2 = await fetch(url + path, { method, headers, body: content, redirect: "manual", signal });
+      return { response: response2, text: await response2.text() };
+    };
+    const { response, text } = await this.#deadline.within(ask, timeout).catch((error) => {
+      unanswered.add(Object(error));
+      throw error;
+    });
+    const answer = jsonOf(text);
+    if (!response.ok) throw errorOf(response, answer);
+    return { answer, text, headers: response.headers };
+  }
+  /**
+   * Sends a request once, and returns the node's answer.
+   * @param {Request} request @param {import("./confirm.js").Wanted} wanted
+   */
+  async once(request, wanted) {
+    return confirmed((await this.exchange(request)).answer, wanted);
+  }
+  /**
+   * Sends a request that is safe to repeat, and returns the node's answer.
+   * @param {Request} request @param {import("./confirm.js").Wanted} wanted
+   */
+  send(request, wanted) {
+    return this.repeat(() => this.once(request, wanted));
+  }
+  /**
+   * Repeats an attempt while the node is busy or does not answer. The node may have carried out an earlier one.
+   * @template T @param {() => Promise<T>} attempt
+   */
+  repeat(attempt) {
+    return repeat(attempt, { patience: this.#patience, waitAfter, deadline: this.#deadline });
+  }
+};
+
+// js/batches.js
+var MAX_REQUEST = 1e3;
+var EVENTS_AHEAD = 1e4;
+var MINUTE = 6e4;
+var NEIGHBOUR_GAP = 2 * MINUTE;
+function showMinutes(entries) {
+  const times = [...new Set(entries.map(({ at }) => at))];
+  const minutes = times.filter((at) => at % MINUTE === 0).length;
+  return entries.some(({ isMinute }) => isMinute) || minutes >= 3 && 4 * minutes >= times.length;
+}
+function neighbours(entries) {
+  const sorted = entries.toSorted((a, b) => (a.at || 0) - (b.at || 0));
+  const groups = [];
+  sorted.forEach((entry, i) => {
+    const last = groups.at(-1);
+    if (last && last.length < MAX_REQUEST && entry.at - sorted[i - 1].at < NEIGHBOUR_GAP) last.push(entry);
+    else groups.push([entry]);
+  });
+  return groups;
+}
+async function* inRequests(events, step = MAX_REQUEST) {
+  const ahead = [];
+  const unsent = /* @__PURE__ */ new Map();
+  let groups = 0;
+  let inMinutes = false;
+  function take(user, due) {
+    const taken = neighbours(unsent.get(user) ?? []).filter((group) => group.some((entry) => due.has(entry)));
+    for (const group of taken) {
+      groups++;
+      for (const entry of group) entry.group = groups;
+    }
+    const left = unsent.get(user)?.filter(({ group }) => !group) ?? [];
+    if (left.length > 0) unsent.set(user, left);
+    else unsent.delete(user);
+    return taken;
+  }
+  function* nextStep() {
+    const due = new Set(ahead.shift());
+    const users = new Set([...due].map(({ user }) => user));
+    const requests = [];
+    for (const group of [...users].flatMap((user) => take(user, due))) {
+      const last = requests.at(-1);
+      if (last && last.length + group.length <= MAX_REQUEST) last.push(...group);
+      else requests.push(group);
+    }
+    for (const entries of requests) {
+      inMinutes ||= showMinutes(entries);
+      const headers = inMinutes ? { "Mir-Precision": "minute" } : {};
+      yield { entries: entries.sort((a, b) => a.line - b.line), headers };
+    }
+  }
+  for await (const entries of inParts(events, step)) {
+    ahead.push(entries);
+    for (const entry of entries) {
+      if (!unsent.get(entry.user)?.push(entry)) unsent.set(entry.user, [entry]);
+    }
+    if (ahead.length * step > EVENTS_AHEAD) yield* nextStep();
+  }
+  while (ahead.length > 0) yield* nextStep();
+}
+var isPutOff = ({ result }) => result?.status === 429 || result?.status === 503;
+function isAbout(result, { claimId }) {
+  if (!result || !(result.status >= 200)) return false;
+  if (result.status >= 300) return !result.claimId;
+  return claimId ? result.claimId === claimId : Boolean(result.claimId);
+}
+async function sendWaiting(entries, post2, errorOf2) {
+  const waiting = new Set(entries.filter((entry) => !entry.result || isPutOff(entry)));
+  if (waiting.size === 0) return;
+  const groups = new Set([...waiting].flatMap(({ group }) => group ?? []));
+  const sent = entries.filter((entry) => waiting.has(entry) || groups.has(entry.group ?? NaN));
+  const { answer, headers } = await post2(sent);
+  const results = answer?.results;
+  if (results?.length !== sent.length || !sent.every((entry, i) => isAbout(results[i], entry))) {
+    throw new Error("something other than a node answered: the answer does not have the results of this list");
+  }
+  sent.forEach((entry, i) => {
+    if (waiting.has(entry)) entry.result = results[i];
+  });
+  const later = sent.filter(isPutOff);
+  const reason = later[0]?.result;
+  if (reason) throw Object.assign(errorOf2(reason, headers), { progress: later.length < waiting.size });
+}
+
+// js/mir/lists.js
+var MAX_HASHES = 100;
+async function sendEntries(call, path, { entries, headers }) {
+  const post2 = (sent) => call.exchange({ method: "POST", path, headers, body: `[${sent.map(({ document }) => document).join()}]` });
+  try {
+    await call.repeat(() => sendWaiting(entries, post2, errorOfItem));
+  } catch (error) {
+    if (!("progress" in Object(error))) throw error;
+  }
+}
+async function* sendList(items, entryOf, divide, send) {
+  const ahead = [];
+  async function* read() {
+    let line = 0;
+    for await (const item of items) {
+      const entry = entryOf(item, line++);
+      ahead.push(entry);
+      yield entry;
+    }
+  }
+  for await (const request of divide(read())) {
+    await send(request);
+    const unsent = ahead.findIndex(({ result }) => !result);
+    for (const { line, result } of ahead.splice(0, unsent < 0 ? ahead.length : unsent)) {
+      if (result) yield { ...result, index: line, temporary: isTemporary(result.status) };
+    }
+  }
+}
+var pathOf = (route, receipts) => receipts ? route : `${route}?receipts=false`;
+function eventResults(call, events, { receipts = true, inMinutes = false }) {
+  const entryOf = (event, line) => ({
+    line,
+    document: JSON.stringify(event ?? null),
+    // whatever is wrong with it, the node says so in its result
+    user: String(event?.userExternalId),
+    at: new Date(event?.occurredAt).getTime(),
+    isMinute: inMinutes
+  });
+  return sendList(events, entryOf, inRequests, (request) => sendEntries(call, pathOf("/events", receipts), request));
+}
+function entryOfClaim(claim, line) {
+  const document = typeof claim === "string" ? claim : JSON.stringify(claim ?? null);
+  try {
+    readClaim(bytesOf(document));
+    return { line, document, claimId: idOfClaim(document) };
+  } catch (error) {
+    if (!(error instanceof Rejection)) throw error;
+    const code = (
+      /** @type {ListResult["code"]} */
+      error.code
+    );
+    const hint = "send each claim as signClaim has returned it";
+    return { line, document, result: { index: line, status: 400, error: error.message, hint, code } };
+  }
+}
+function claimResults(call, claims2, { receipts = true }) {
+  async function* divide(all) {
+    for await (const entries of inParts(all, MAX_REQUEST)) yield { entries };
+  }
+  const path = pathOf("/claims/batch", receipts);
+  return sendList(claims2, entryOfClaim, divide, (request) => sendEntries(call, path, request));
+}
+function demandStored(results) {
+  const refused = results.filter(({ claimId }) => !claimId);
+  if (refused.length === 0) return;
+  const example = refused.find(({ temporary }) => temporary) ?? refused[0];
+  const error = `the node has not stored ${refused.length} of ${results.length}; index ${example.index}: ${example.error}`;
+  throw Object.assign(errorOfItem({ ...example, error }), { results });
+}
+async function* lookupResults(call, all) {
+  for await (const hashes of inParts(all, MAX_HASHES)) {
+    const answer = await call.send({ method: "POST", path: "/assertions/lookup", body: { hashes } }, {});
+    for (const hash of hashes) {
+      const entry = confirmed(answer?.results?.[String(hash).toLowerCase()], { assertions: ANY, artifactHash: hash });
+      yield { ...entry, coverage: answer.coverage };
+    }
+  }
 }
 
 // js/mir/loopback.js
@@ -3133,177 +3564,232 @@ function withText(object, name, text) {
 }
 
 // js/mir/client.js
-var NodeError = class extends Error {
-  /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
-  constructor(response, answer) {
-    super(answer.error ?? `the node answered with status ${response.status}`);
-    this.name = "NodeError";
-    this.status = response.status;
-    this.code = answer.code;
-    this.hint = answer.hint;
-    this.withheld = answer.withheld;
-    this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
-  }
-};
-async function errorOf(response) {
-  const answer = await response.json().catch(() => null);
-  const isRefusal = typeof answer?.error === "string" && typeof answer.hint === "string";
-  if (isRefusal) return new NodeError(response, answer);
-  if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
-  return new Error(`something other than a node answered with status ${response.status}`);
+var MAX_PAGE = 200;
+var pathOf2 = (...segments) => `/${segments.map(encodeURIComponent).join("/")}`;
+function get(path, values = {}) {
+  const query = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
+  return { method: "GET", path: path + (query && `?${query}`) };
 }
-function idOfClaim(claim) {
-  try {
-    const { sig } = typeof claim === "string" ? JSON.parse(claim) : claim;
-    return `claim_${hex(sha256(sig))}`;
-  } catch {
-    return void 0;
-  }
-}
-function idOfAssertion(payload) {
-  try {
-    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
-    return `assertion_${hex(sha256(canonical(parse(bytesOf(text), 8), false).text))}`;
-  } catch {
-    return void 0;
-  }
-}
-async function confirmed(request, member, wanted) {
-  const answer = await request.catch((error) => {
-    if (error?.name !== "SyntaxError") throw error;
-  });
-  const value = member.split(".").reduce((object, name) => object?.[name], answer);
-  if (typeof value !== "string" && !Array.isArray(value)) {
-    throw new Error(`something other than a node answered: the answer has no ${member}`);
-  }
-  if (wanted && String(value).toLowerCase() !== String(wanted).toLowerCase()) {
-    throw new Error(`something other than a node answered: the answer is not about ${wanted}`);
-  }
-  return answer;
-}
+var post = (path, body) => ({ method: "POST", path, body });
+var subjectOf = (person) => Object(person).subject;
 function errorOfRevocation(result) {
   if (result.status < 300) return new Error("the assertion is still active, because the key is not anchored");
-  const headers = { "Retry-After": String(result.retryAfter ?? 0) };
-  return new NodeError(new Response(null, { status: result.status, headers }), result);
-}
-var runsPath = (issuerId, ...more) => `/issuers/${[issuerId, "runs", ...more].map(encodeURIComponent).join("/")}`;
-function queryOf(values) {
-  const query = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
-  return query && `?${query}`;
+  return errorOfItem(result);
 }
 var Client = class _Client {
-  #url;
-  #apiKey;
-  #timeout;
-  /** @type {Record<string, string>} */
-  #runHeaders = {};
-  /**
-   * @param {string | URL} url such as https://node.example
-   * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
-   */
-  constructor(url, { apiKey, timeout = 3e4 } = {}) {
+  /** @type {import("./call.js").Connection} */
+  #connection;
+  #hasOwnTimeout;
+  /** @type {string | undefined} */
+  #issuerId;
+  /** @param {string | URL} url such as https://node.example @param {ClientOptions} [options] */
+  constructor(url, { apiKey, timeout, retryFor = 6e4 } = {}) {
     const { protocol, origin } = new URL(url);
     if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
     const local = isLoopback(origin);
     if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
     if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
-    this.#url = baseOf(url);
-    this.#apiKey = apiKey?.trim();
-    this.#timeout = timeout;
+    if (timeout !== void 0 && !(timeout > 0))
+      throw new TypeError("timeout must be a positive number of milliseconds");
+    if (!(retryFor >= 0)) throw new TypeError("retryFor must be a number of milliseconds, or 0");
+    this.#connection = {
+      url: baseOf(url),
+      apiKey: apiKey?.trim(),
+      timeout: timeout ?? 3e4,
+      retryFor,
+      runHeaders: {}
+    };
+    this.#hasOwnTimeout = timeout !== void 0;
+  }
+  /** @param {CallOptions} [options] */
+  #call(options) {
+    return new Call(this.#connection, options);
+  }
+  /** Returns the ID of the API key's issuer, for which it asks the node once. @param {Call} call */
+  async #issuer(call) {
+    this.#issuerId ??= (await call.send(get("/api-key"), { issuerId: ANY, scopes: ANY })).issuerId;
+    return (
+      /** @type {string} */
+      this.#issuerId
+    );
   }
   /**
    * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
    * each domain, so call this again for each piece of work.
+   * @param {import("../deadline.js").Limits} [limits] for all those requests together
    */
-  keys() {
-    return keysAt(this.#url);
+  keys(limits) {
+    return keysAt(this.#connection.url, limits);
   }
   /**
    * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
-   * it does not check that a node has answered.
+   * it does not check that a node has answered, and it is only repeated if this call has the option `retryFor`.
    * @param {string} method
    * @param {string} path begins with a slash
    * @param {object | string} [body] a string is sent unchanged
+   * @param {CallOptions} [options]
    * @returns {Promise<any>}
    */
-  async request(method, path, body) {
+  async request(method, path, body, options) {
     if (!path.startsWith("/")) throw new TypeError("the path must begin with a slash");
-    const headers = new Headers({ Accept: "application/json", ...method === "POST" && this.#runHeaders });
-    if (this.#apiKey) headers.set("X-Api-Key", this.#apiKey);
-    if (body !== void 0) headers.set("Content-Type", "application/json");
-    const response = await fetch(this.#url + path, {
-      method,
-      headers,
-      body: typeof body === "object" ? JSON.stringify(body) : body,
-      redirect: "error",
-      // a redirect would take the API key along
-      signal: AbortSignal.timeout(this.#timeout)
-    });
-    if (!response.ok) throw await errorOf(response);
-    const text = await response.text();
-    return text ? JSON.parse(text) : void 0;
-  }
-  /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
-  submitClaim(claim) {
-    return confirmed(this.request("POST", "/claims", claim), "claimId", idOfClaim(claim));
-  }
-  /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
-  sendEvent(event) {
-    return confirmed(this.request("POST", "/events", event), "claimId");
+    const call = this.#call({ ...options, retryFor: options?.retryFor ?? 0 });
+    const { answer, text } = await call.repeat(() => call.exchange({ method, path, body }));
+    return answer ?? (text ? JSON.parse(text) : void 0);
   }
   /**
-   * Returns how many events a user has. The user can see that you asked.
-   * @param {{userExternalId: string} | {subject: string}} person
-   * @returns {Promise<History>}
+   * Has the node sign an event. Doing so again is harmless.
+   * @param {UserEvent} event @param {CallOptions} [options] @returns {Promise<Submitted>}
    */
-  async history(person) {
-    const { subject } = (
-      /** @type {{subject?: string}} */
-      person ?? {}
-    );
-    const request = this.request("POST", "/resolve", person);
-    await confirmed(request, "counts");
-    return confirmed(request, "subject", subject);
+  async sendEvent(event, options) {
+    return this.#call(options).send(post("/events", event), { claimId: ANY });
   }
-  /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
-  async lookUp(hash) {
-    const request = this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
-    await confirmed(request, "assertions");
-    return confirmed(request, "artifactHash", hash);
+  /**
+   * Has the node sign any number of events. A refused one does not stop the others. If you await the call, it throws a
+   * NodeError with `results` unless all are stored. If you iterate, you get each one's result in order.
+   *
+   * It reads 10,000 events ahead, and keeps a user's events that are less than two minutes apart in one request, so
+   * that the node can tell them apart. If a whole request fails, the call ends, and the list can be sent again.
+   * @param {Many<UserEvent>} events
+   * @param {CallOptions & {receipts?: boolean, inMinutes?: boolean}} [options] `receipts: false` makes the results much
+   *   smaller; `inMinutes` says that the source has no seconds, so that each whole minute stands for any time in it
+   * @returns {Sequence<ListResult>}
+   */
+  sendEvents(events, options = {}) {
+    return sequenceOf(eventResults(this.#call(options), events, options), demandStored);
+  }
+  /**
+   * Returns how many events a user has. The user can see that you asked. With a `timeout`, the node answers shortly
+   * before it, and lists the nodes that it is still waiting for in `unanswered`. The request is only repeated if this
+   * call has the option `retryFor`, because a checkout may be waiting.
+   * @param {Person} person @param {CallOptions} [options] @returns {Promise<import("./api.js").History>}
+   */
+  async history(person, options) {
+    const call = this.#call({ ...options, retryFor: options?.retryFor ?? 0 });
+    const tellsWait = this.#hasOwnTimeout || options?.timeout !== void 0;
+    const wanted = { counts: ANY, subject: subjectOf(person) };
+    const history = await call.send({ ...post("/resolve", person), tellsWait }, wanted);
+    return { coverage: { state: "unknown", logs: 0 }, ...history };
+  }
+  /**
+   * Returns a code and a URL with which a user links their account. It replaces any earlier code.
+   * @param {import("./api.js").Invitee} person
+   * @param {CallOptions} [options]
+   * @returns {Promise<import("./api.js").Invitation>}
+   */
+  async invite(person, options) {
+    return this.#call(options).send(post("/links", person), { code: ANY, url: ANY, subject: subjectOf(person) });
+  }
+  /**
+   * Reports whether a user has linked an account. A proxy may log the user's ID, which is part of this request's URL.
+   * @param {Person} person @param {CallOptions} [options] @returns {Promise<LinkStatus>}
+   */
+  async linkStatus(person, options) {
+    return this.#call(options).send(get("/links/status", person), { subject: subjectOf(person) });
+  }
+  /**
+   * Ends a user's link, if there is one. A proxy may log the user's ID, as with `linkStatus`.
+   * @param {Person} person @param {CallOptions} [options]
+   */
+  async unlink(person, options) {
+    const call = this.#call(options);
+    await call.repeat(async () => {
+      const { linked, id } = await call.once(get("/links/status", person), { subject: subjectOf(person) });
+      if (linked) await call.once({ method: "DELETE", path: pathOf2("links", id) }, { ended: id });
+    });
+  }
+  /**
+   * Erases a user's events, or up to 100 claims, permanently. Check `kept`, which counts the public claims that remain.
+   * After a repeat, the other counts leave out what the first attempt has erased.
+   * @param {import("./api.js").ErasureOrder} order
+   * @param {CallOptions} [options]
+   * @returns {Promise<import("./api.js").ErasureStatus>}
+   */
+  async erase(order2, options) {
+    const call = this.#call(options);
+    const path = pathOf2("issuers", await this.#issuer(call), "events", "erase");
+    return call.send(post(path, order2), { erasureId: ANY, state: ANY });
+  }
+  /**
+   * Returns the rows of your organisation's access log, by default the oldest first.
+   * @param {import("./api.js").AccessLogQuery} [query] its `limit` is the size of a page, and all pages are read
+   * @param {CallOptions} [options]
+   * @returns {Sequence<import("./api.js").AuditRow>}
+   */
+  accessLog(query = {}, options) {
+    const call = this.#call(options);
+    const read = async (cursor) => {
+      const page = await call.send(get("/audit/events", { limit: MAX_PAGE, ...query, cursor }), { rows: ANY });
+      return { items: page.rows, next: page.more ? page.cursor : void 0 };
+    };
+    return sequenceOf(fromPages(read, query.cursor));
+  }
+  /**
+   * Submits a claim. Doing so again is harmless.
+   * @param {string} claim @param {CallOptions} [options] @returns {Promise<Submitted>}
+   */
+  async submitClaim(claim, options) {
+    return this.#call(options).send(post("/claims", claim), { claimId: idOfClaim(claim) });
+  }
+  /**
+   * Submits any number of claims. A refused one does not stop the others. If you await the call, it throws a NodeError
+   * with `results` unless all are stored. If you iterate, you get each one's result in order.
+   * @param {Many<string>} claims
+   * @param {CallOptions & {receipts?: boolean}} [options] `receipts: false` makes the results much smaller
+   * @returns {Sequence<ListResult>}
+   */
+  submitClaims(claims2, options = {}) {
+    return sequenceOf(claimResults(this.#call(options), claims2, options), demandStored);
+  }
+  /**
+   * Lists the assertions about a file.
+   * @param {string} hash @param {CallOptions} [options] @returns {Promise<import("./api.js").Lookup>}
+   */
+  async lookUp(hash, options) {
+    return this.#call(options).send(get("/assertions", { hash }), { assertions: ANY, artifactHash: hash });
+  }
+  /**
+   * Lists the assertions about any number of files, with one result for each hash, in order. It needs the scope `lookup`.
+   * @param {Many<string>} hashes @param {CallOptions} [options] @returns {Sequence<import("./api.js").LookupEntry>}
+   */
+  lookUpMany(hashes, options) {
+    return sequenceOf(lookupResults(this.#call(options), hashes));
   }
   /**
    * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
    * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
-   * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
+   * @param {CallOptions} [options]
+   * @returns {Promise<import("./api.js").Changes>}
    */
-  changes(cursor = "") {
-    const query = cursor && `?cursor=${encodeURIComponent(cursor)}`;
-    return confirmed(this.request("GET", `/assertions/changes${query}`), "changes");
+  async changes(cursor = "", options) {
+    return this.#call(options).send(get("/assertions/changes", { cursor }), { changes: ANY });
   }
   /**
    * Returns an assertion with its proof, for `verifyAssertion`.
-   * @param {string} id
-   * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
+   * @param {string} id @param {CallOptions} [options] @returns {Promise<import("./api.js").ProvenAssertion>}
    */
-  assertion(id) {
-    return confirmed(this.request("GET", `/assertions/${encodeURIComponent(id)}`), "assertion.id", id);
+  async assertion(id, options) {
+    return this.#call(options).send(get(pathOf2("assertions", id)), { "assertion.id": id });
   }
   /**
    * Publishes an assertion at the issuer's home.
    * @param {Signed} signed from `signAssertion`
    * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string, noContentCode?: boolean}}
    *   [metadata] not signed
-   * @returns {Promise<{assertion: Assertion}>}
+   * @param {CallOptions} [options]
+   * @returns {Promise<WrittenAssertion>}
    */
-  createAssertion(signed, metadata) {
-    const request = this.request("POST", "/assertions", { ...metadata, ...signed });
-    return confirmed(request, "assertion.id", idOfAssertion(signed?.payload));
+  async createAssertion(signed, metadata, options) {
+    const wanted = { "assertion.id": idOfAssertion(signed?.payload) };
+    return this.#call(options).send(post("/assertions", { ...metadata, ...signed }), wanted);
   }
-  /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
-  revokeAssertion(signed) {
+  /**
+   * Revokes an assertion.
+   * @param {Signed} signed from `signRevocation` @param {CallOptions} [options] @returns {Promise<WrittenAssertion>}
+   */
+  async revokeAssertion(signed, options) {
     const { assertionId } = JSON.parse(signed.payload);
-    const request = this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
-    return confirmed(request, "assertion.id", assertionId);
+    const path = pathOf2("assertions", assertionId, "revoke");
+    return this.#call(options).send(post(path, signed), { "assertion.id": assertionId });
   }
   /**
    * Returns a client whose new assertions and private events belong to a run, so that they can be listed and undone
@@ -3313,66 +3799,75 @@ var Client = class _Client {
    */
   inRun(id, source = "") {
     if (!/^run_[0-9a-f]{32}$/.test(id)) throw new TypeError("the ID of a run must come from newRunId");
-    const client = new _Client(this.#url, { apiKey: this.#apiKey, timeout: this.#timeout });
-    client.#runHeaders = runHeaders(id, source);
+    const client = new _Client(this.#connection.url);
+    client.#connection = { ...this.#connection, runHeaders: runHeaders(id, source) };
+    client.#hasOwnTimeout = this.#hasOwnTimeout;
     return client;
   }
   /**
-   * Lists an issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
-   * @param {string} issuerId
-   * @param {{kind?: Run["kind"], limit?: number, cursor?: string}} [options]
-   * @returns {Promise<{issuerId: string, runs: Run[], nextCursor?: string}>}
+   * Lists your issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
+   * @param {import("./api.js").RunQuery} [query] its `limit` is the size of a page, and all pages are read
+   * @param {CallOptions} [options]
+   * @returns {Sequence<Run>}
    */
-  async runs(issuerId, options = {}) {
-    const request = this.request("GET", runsPath(issuerId) + queryOf(options));
-    await confirmed(request, "runs");
-    return confirmed(request, "issuerId", issuerId);
+  runs(query = {}, options) {
+    const call = this.#call(options);
+    const read = async (cursor) => {
+      const issuerId = await this.#issuer(call);
+      const request = get(pathOf2("issuers", issuerId, "runs"), { limit: MAX_PAGE, ...query, cursor });
+      const { runs: runs2, nextCursor } = await call.send(request, { runs: ANY, issuerId });
+      return { items: runs2, next: nextCursor };
+    };
+    return sequenceOf(fromPages(read, query.cursor));
   }
   /**
    * Returns a run, with a page of its assertions.
-   * @param {string} issuerId
-   * @param {string} runId
-   * @param {{limit?: number, cursor?: string}} [options]
-   * @returns {Promise<import("../runs.js").RunDetails>}
+   * @param {string} runId @param {CallOptions & {limit?: number, cursor?: string}} [options] @returns {Promise<Run>}
    */
-  run(issuerId, runId, options = {}) {
-    return confirmed(this.request("GET", runsPath(issuerId, runId) + queryOf(options)), "runId", runId);
+  async run(runId, { limit, cursor, ...options } = {}) {
+    const call = this.#call(options);
+    return call.send(get(pathOf2("issuers", await this.#issuer(call), "runs", runId), { limit, cursor }), { runId });
   }
   /**
    * Undoes a run: it removes its private events, or revokes its assertions permanently. After a failure, another call
    * continues the work. The result counts what this call has removed and revoked, and the assertions that had been
    * replaced, whose successors stay.
-   * @param {string} issuerId
    * @param {string} runId
-   * @param {{key?: import("./signingkey.js").SigningKey, reason?: string}} [options] for the revocations
+   * @param {CallOptions & {key?: SigningKey, reason?: string}} [options] the key and the reason are for the revocations
    * @returns {Promise<Run & {removed: number, revoked: number, replaced: number}>}
    */
-  async undoRun(issuerId, runId, { key, reason } = {}) {
+  async undoRun(runId, { key, reason, ...options } = {}) {
+    const call = this.#call(options);
+    const issuerId = await this.#issuer(call);
+    const path = pathOf2("issuers", issuerId, "runs", runId);
     const counts = await revokeRun({
-      read: (page) => this.run(issuerId, runId, page),
+      read: (page) => call.send(get(path, page), { runId }),
       sign(assertionId) {
         if (!key) throw new TypeError("undoing a run of assertions needs a signing key");
         return signRevocation({ issuerId, assertionId, reason }, key);
       },
-      send: (batch) => confirmed(this.request("POST", "/assertions/batch", batch), "results"),
-      errorOf: errorOfRevocation
+      send: (batch) => call.once(post("/assertions/batch", batch), { results: ANY }),
+      errorOf: errorOfRevocation,
+      retry: (attempt) => call.repeat(attempt)
     });
-    const undone = await confirmed(this.request("POST", runsPath(issuerId, runId, "undo")), "runId", runId);
-    return { ...undone, ...counts };
+    return { ...await call.send(post(`${path}/undo`), { runId }), ...counts };
   }
   /**
-   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
+   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`. The registration
+   * itself is not repeated, because it uses up a challenge.
    * @param {string} issuerId
-   * @param {import("./signingkey.js").SigningKey} key
+   * @param {SigningKey} key
+   * @param {CallOptions} [options]
    * @returns {Promise<{key: {fingerprint: string}}>}
    */
-  async registerKey(issuerId, key) {
-    const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
-    const { challenge } = await confirmed(this.request("POST", `${path}/challenge`), "challenge");
+  async registerKey(issuerId, key, options) {
+    const call = this.#call(options);
+    const path = pathOf2("issuers", issuerId, "keys");
+    const { challenge } = await call.send(post(`${path}/challenge`), { challenge: ANY });
     if (!/^[\w-]{16,128}$/.test(challenge)) throw new Error("the node's challenge is malformed");
     const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
     const body = { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature };
-    return confirmed(this.request("POST", path, body), "key.fingerprint", key.fingerprint);
+    return call.once(post(path, body), { "key.fingerprint": key.fingerprint });
   }
 };
 

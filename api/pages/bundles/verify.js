@@ -788,7 +788,7 @@ var Domains = class _Domains {
    * Returns the source of keys for one answer. A mirror on this machine has asked the domains itself, so it takes the
    * place of DNS. Any node can call itself a mirror, so that only counts at a loopback address.
    * @param {import("../mir/client.js").Client} node @param {string} url of that node
-   * @param {import("../mir/client.js").Coverage} [coverage] of its answer
+   * @param {import("../mir/api.js").Coverage} [coverage] of its answer
    */
   at(node, url, coverage) {
     const isOwnMirror = coverage?.mirrorOf && isLoopback(url);
@@ -842,7 +842,7 @@ var OwnMirror = class {
   async confirm(node) {
     if (!this.#confirmed) this.demand((await node.request("GET", "/coverage"))?.coverage);
   }
-  /** Throws unless an answer comes from a mirror. @param {import("../mir/client.js").Coverage} [coverage] */
+  /** Throws unless an answer comes from a mirror. @param {import("../mir/api.js").Coverage} [coverage] */
   demand(coverage) {
     this.#confirmed = Boolean(coverage?.mirrorOf);
     if (!this.#confirmed) throw new Error("this node is not a mirror, so a look-up there would not be private");

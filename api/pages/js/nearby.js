@@ -2,7 +2,7 @@
 // and explains the rules.
 import { Client, NodeError } from "./mir.js";
 
-/** @typedef {import("./mir/client.js").Coverage} Coverage */
+/** @typedef {import("./mir/api.js").Coverage} Coverage */
 /** @typedef {{name: string, down: boolean, outOfDate?: boolean}} Entrant */
 /** @typedef {{began: number, finished: Entrant[], running: Set<Promise<void>>}} Race */
 /** @template T @typedef {{value: T, coverage?: Coverage, lacks?: boolean}} Reply */
@@ -66,23 +66,13 @@ class PatientClient extends Client {
 
   /** @param {string} url @param {number} timeout in milliseconds */
   constructor(url, timeout) {
-    super(url, { timeout });
+    super(url, { timeout, retryFor: timeout });
     this.#patience = timeout;
   }
 
-  /** @override @param {string} method @param {string} path @param {object | string} [body] @returns {Promise<any>} */
-  async request(method, path, body) {
-    let left = this.#patience;
-    for (;;) {
-      try {
-        return await super.request(method, path, body);
-      } catch (error) {
-        const pause = pauseAfter(error);
-        if (pause > left) throw error;
-        left -= pause;
-        await new Promise((resolve) => setTimeout(resolve, pause));
-      }
-    }
+  /** A reader only reads, so any of its requests may be repeated. @override @type {Client["request"]} */
+  request(method, path, body, options) {
+    return super.request(method, path, body, { retryFor: this.#patience, ...options });
   }
 }
 
@@ -190,9 +180,10 @@ export class Nodes {
    * Returns the first complete reply, or else the best incomplete one. If there is none, it waits for a busy node.
    * Otherwise it throws the most useful refusal, or an AggregateError if there is no useful one.
    * @template T @param {(client: Client, url: string) => Promise<Reply<T>>} question
+   * @param {AbortSignal} [signal] says that nobody waits for the reply any more, so no further node is asked
    * @returns {Promise<Reply<T> & {node: string}>}
    */
-  async ask(question) {
+  async ask(question, signal) {
     /** @type {(Reply<T> & {node: string}) | undefined} */
     let best;
     const failures = [];
@@ -200,11 +191,12 @@ export class Nodes {
     const tried = new Set();
     for (;;) {
       const entrant = await this.#next(race, tried, Boolean(best));
+      signal?.throwIfAborted();
       if (!entrant) break;
       tried.add(entrant);
       try {
         const node = await this.#locate(entrant.name);
-        const reply = { ...(await question(new Client(node, { timeout: this.#timeout }), node)), node };
+        const reply = { ...(await question(new Client(node, { timeout: this.#timeout, retryFor: 0 }), node)), node };
         entrant.down = false;
         entrant.outOfDate = !isCurrent(reply);
         if (isCurrent(reply) && !reply.lacks) return reply;

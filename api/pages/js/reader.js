@@ -1,13 +1,16 @@
 // mirnode/reader gives a program the answer that a person gets from a node's page. It is a module of its own, so
 // that programs which only sign or verify load no code for pictures. The manual: /manual/guides/check-uploads.
+import { Deadline } from "./deadline.js";
 import { gatherEvidence, queryOf } from "./evidence.js";
 import { hashFile } from "./mir.js";
 import { Nodes } from "./nearby.js";
 import { prepare } from "./prepare.js";
+import { inParts, sequenceOf } from "./sequence.js";
 import { Turns } from "./turns.js";
 import { Domains, mentioned, OwnMirror, verifyAnswer } from "./verify.js";
 
-/** @typedef {import("./mir/client.js").Coverage} Coverage */
+/** @typedef {import("./mir/api.js").Coverage} Coverage */
+/** @typedef {import("./deadline.js").Limits} Limits */
 /** @typedef {{data: Uint8Array | Uint8ClampedArray, width: number, height: number}} Pixels upright, in RGBA */
 /**
  * @typedef {object} Track the result of comparing the frames or the sound of a recording
@@ -41,7 +44,7 @@ import { Domains, mentioned, OwnMirror, verifyAnswer } from "./verify.js";
  * @property {boolean} [mirrored] your picture is a mirror image of that file
  * @property {number} [share] how much of your picture was compared, up to 1
  * @property {{frames?: Track, sound?: Track}} [tracks] for a recording, with up to four differences in each
- * @property {import("./mir/client.js").Assertion} assertion
+ * @property {import("./mir/api.js").Assertion} assertion
  */
 /**
  * @typedef {object} Result see /manual/reference/answers
@@ -166,36 +169,83 @@ export class Reader {
    * @param {boolean} [options.searchSound] also sends codes of the sound, which reveal something about what is said
    * @param {Float32Array} [options.samples] Node.js needs these for that search: mono, at 8,000 Hz, from -1 to 1
    * @param {string} [options.language] of the sentences, such as "es"; English by default
+   * @param {number} [options.timeout] the milliseconds after which the whole check fails with a `TimeoutError`
+   * @param {AbortSignal} [options.signal] makes the check fail with the signal's reason
    * @returns {Promise<Result>}
    */
-  async check(file, { pixels, onlyHash = false, searchSound = false, samples, language } = {}) {
+  async check(file, { pixels, onlyHash = false, searchSound = false, samples, language, ...limits } = {}) {
     if (!(file instanceof Blob || file instanceof Uint8Array || file instanceof ArrayBuffer)) {
       throw new TypeError("check takes a Blob or the bytes of a file");
     }
     const blob = file instanceof Blob ? file : new Blob([/** @type {BlobPart} */ (file)]);
-    return this.#turns.take(async () => {
+    return this.#inTurn(new Deadline(limits), async (signal) => {
       const hash = await hashFile(blob);
       const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
-      const { value, node } = await this.#nodes.ask(async (client, url) => {
-        await this.#mirror?.confirm(client);
-        return checkAt(client, hash, copy, (coverage) => this.#domainsAt(client, url, coverage), language);
-      });
-      return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
+      return this.#answerAbout(hash, copy, language, signal);
     });
+  }
+
+  /**
+   * Returns the answers about any number of files, in the order of their hashes. It finds only exact files, as `check`
+   * does with `onlyHash`. The first failure ends the list, and is a TypeError if a hash is malformed.
+   * @param {import("./sequence.js").Many<string>} hashes SHA-256 hashes, each as 64 hex digits
+   * @param {Limits & {language?: string}} [options] the limits are for the whole list
+   * @returns {import("./sequence.js").Sequence<Result>}
+   */
+  checkHashes(hashes, { language, ...limits } = {}) {
+    const deadline = new Deadline(limits);
+    const checkHash = async (/** @type {string} */ hash) => {
+      if (!/^[0-9a-f]{64}$/i.test(hash)) throw new TypeError("each hash must be a SHA-256 hash of 64 hex digits");
+      return this.#inTurn(deadline, (signal) => this.#answerAbout(hash.toLowerCase(), { codes: [] }, language, signal));
+    };
+    async function* results() {
+      for await (const part of inParts(hashes, MOST_AT_ONCE)) {
+        for (const outcome of await Promise.allSettled(part.map(checkHash))) {
+          if (outcome.status === "rejected") throw outcome.reason;
+          yield outcome.value;
+        }
+      }
+    }
+    return sequenceOf(results());
+  }
+
+  /** @template T @param {Deadline} deadline @param {(signal: AbortSignal) => Promise<T>} work */
+  #inTurn(deadline, work) {
+    return deadline.within((signal) =>
+      this.#turns.take(() => {
+        signal.throwIfAborted();
+        return work(signal);
+      }),
+    );
+  }
+
+  /**
+   * @param {string} hash @param {import("./evidence.js").Copy & {codes: string[]}} copy
+   * @param {string | undefined} language @param {AbortSignal} signal
+   * @returns {Promise<Result>}
+   */
+  async #answerAbout(hash, copy, language, signal) {
+    const { value, node } = await this.#nodes.ask(async (client, url) => {
+      await this.#mirror?.confirm(client);
+      return checkAt(client, hash, copy, (coverage) => this.#domainsAt(client, url, coverage), language);
+    }, signal);
+    return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
   }
 
   /**
    * Reads anything else, such as a claim. The question may be called for several nodes in turn, so it must not write.
    * @template T @param {(node: import("./mir.js").Client) => Promise<T>} question
+   * @param {Limits} [limits]
    * @returns {Promise<{answer: T, node: string}>}
    */
-  async ask(question) {
-    const { value, node } = await this.#nodes.ask(async (client) => {
+  async ask(question, limits) {
+    const askOne = async (/** @type {import("./mir.js").Client} */ client) => {
       await this.#mirror?.confirm(client);
       const value = await question(client);
       const { coverage, blocked } = Object(value);
       return { value, coverage, lacks: blocked?.length > 0 };
-    });
+    };
+    const { value, node } = await new Deadline(limits).within((signal) => this.#nodes.ask(askOne, signal));
     return { answer: value, node };
   }
 }

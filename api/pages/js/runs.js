@@ -1,44 +1,15 @@
 // A run is what one command, one press of a button or one job of a program has stored at an issuer's home. The portal
 // and mir.js share this file.
 
-/**
- * @typedef {object} Run
- * @property {string} runId
- * @property {"assertions" | "events"} kind
- * @property {string} [source] the sender's name for it, which only the issuer's team sees
- * @property {{accountId?: string, apiKeyId?: string, name?: string, own: boolean}} [maker]
- * @property {string} startedAt
- * @property {number} count how many assertions or events it has stored, including any that have ended since
- * @property {string} [undoneAt]
- */
-/**
- * @typedef {object} RunAssertion
- * @property {string} id
- * @property {string} type
- * @property {string} artifactHash
- * @property {string} [originalFilename]
- * @property {string} [active] the ID that undoing the run has to revoke, if any
- * @property {string} [supersededBy] the ID of a successor that undoing this run leaves alone
- */
-/** @typedef {Run & {assertions?: RunAssertion[], nextCursor?: string}} RunDetails */
-/**
- * The outcome of one write in a batch.
- * @typedef {object} WriteResult
- * @property {number} status
- * @property {{assertion: {id: string, revoked: boolean}}} [proven]
- * @property {string} [error]
- * @property {string} [hint]
- * @property {string} [code]
- * @property {number} [retryAfter]
- */
+/** @typedef {import("./mir/api.js").WriteResult} WriteResult */
 /**
  * What revoking a run needs from its caller.
  * @typedef {object} Revoker
- * @property {(page: {limit: number, cursor?: string}) => Promise<RunDetails>} read returns a page of the run
+ * @property {(page: {limit: number, cursor?: string}) => Promise<import("./mir/api.js").Run>} read returns a page
  * @property {(assertionId: string) => Promise<object>} sign returns a signed revocation
  * @property {(batch: object) => Promise<{results: WriteResult[]}>} send posts to /assertions/batch
  * @property {(result: WriteResult) => Error} errorOf explains a revocation that was refused, or that does not count
- * @property {(attempt: () => Promise<void>) => Promise<void>} [retry] may repeat an attempt that has failed
+ * @property {(attempt: () => Promise<void>) => Promise<void>} retry may repeat an attempt that has failed
  * @property {(revoked: number) => void} [onProgress]
  */
 
@@ -64,7 +35,7 @@ export function runHeaders(id, source) {
  * a failure, another call continues the work, because the home says what is left.
  * @param {Revoker} revoker
  */
-export async function revokeRun({ read, sign, send, errorOf, retry = (attempt) => attempt(), onProgress }) {
+export async function revokeRun({ read, sign, send, errorOf, retry, onProgress }) {
   const counts = { revoked: 0, replaced: 0 };
 
   /** Sends one batch, and leaves the IDs that have failed in the set. @param {Set<string>} waiting */
@@ -80,7 +51,7 @@ export async function revokeRun({ read, sign, send, errorOf, retry = (attempt) =
         waiting.delete(assertionId);
         counts.revoked++;
       } else {
-        failure ??= errorOf(results[index] ?? { status: 502, error: "the answer to a revocation is missing" });
+        failure ??= errorOf(results[index] ?? { index, status: 502, error: "the answer to a revocation is missing" });
       }
     }
     onProgress?.(counts.revoked);

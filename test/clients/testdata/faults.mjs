@@ -32,18 +32,26 @@ await new Client(`${url}/none`, { apiKey }).inRun(runId).createAssertion(inRun);
  */
 const calls = [
   ["submitClaim", [claim], otherID],
+  ["submitClaims", [[claim]], otherID],
   ["sendEvent", [event]],
+  ["sendEvents", [[event]]],
   ["history", [{ subject }], otherID],
   ["history", [{ userExternalId: "4711" }]],
+  ["invite", [{ userExternalId: "4711" }]],
+  ["linkStatus", [{ subject }], otherID],
+  ["unlink", [{ subject }], otherID],
+  ["accessLog", [{ action: "POST /resolve" }]],
   ["createAssertion", [signed], otherID],
   ["lookUp", [hash], otherID],
+  ["lookUpMany", [[hash]], otherID],
   ["assertion", [assertionId], otherID],
   ["changes", []],
   ["keys", []],
   ["revokeAssertion", [revocation], otherID],
-  ["runs", [issuerId], otherID],
-  ["run", [issuerId, runId], otherID],
-  ["undoRun", [issuerId, runId, { key }], otherID],
+  ["runs", [], `${otherID}~issuers`],
+  ["run", [runId], `${otherID}~issuers`],
+  ["undoRun", [runId, { key }], `${otherID}~issuers`],
+  ["erase", [{ userExternalId: "4711" }], "object~issuers"],
   ["registerKey", [issuerId, spare], otherID],
 ];
 
@@ -53,7 +61,7 @@ const calls = [
  * @returns {Promise<Error | null>}
  */
 async function errorOf(fault, method, args) {
-  const client = new Client(`${url}/${fault}`, { apiKey });
+  const client = new Client(`${url}/${fault}`, { apiKey, retryFor: 0 });
   try {
     const result = await Reflect.get(client, method).apply(client, args);
     if (method === "keys") await result(domain); // the node is only asked when a verifier calls this function
@@ -71,7 +79,7 @@ for (const [method, args, ...more] of calls) {
   }
   for (const fault of [...faults, ...more]) {
     const error = await errorOf(fault, method, args);
-    const hasOwnError = method === "keys" || ["502", "prefix", "sign-in"].includes(fault);
+    const hasOwnError = method === "keys" || ["502", "prefix"].includes(fault);
     if (!error) {
       console.log(`${method} succeeded behind the fault ${fault}, want an error`);
     } else if (!hasOwnError && !error.message.startsWith("something other than a node answered")) {

@@ -1,7 +1,7 @@
 // Finds the files that a node's list of changes may concern.
 import { parse, similar } from "./grade.js";
 
-/** @typedef {import("./client.js").Change} Change */
+/** @typedef {import("./api.js").Change} Change */
 /** @typedef {{changes: Change[], files?: string[]}} Page */
 /** @typedef {{hashes: Set<string | undefined>, codes: string[], starts: Int32Array}} Prepared */
 

@@ -1,291 +1,278 @@
-// A client of a node's HTTP API. A node's /docs describes every member of the answers.
+// A client of a node's HTTP API. Each method describes its route once: the request, whether it is repeated, and the
+// members by which the answer shows that it is the node's.
 import { revokeRun, runHeaders } from "../runs.js";
+import { fromPages, sequenceOf } from "../sequence.js";
 import { baseOf } from "./address.js";
-import { bytesOf, hex } from "./bytes.js";
-import { canonical } from "./canonical.js";
-import { parse } from "./json.js";
+import { Call } from "./call.js";
+import { ANY, idOfAssertion, idOfClaim } from "./confirm.js";
+import { claimResults, demandStored, eventResults, lookupResults } from "./lists.js";
 import { isLoopback } from "./loopback.js";
 import { keysAt } from "./node.js";
-import { sha256 } from "./sha256.js";
+import { errorOfItem } from "./refusal.js";
 import { signRevocation } from "./sign.js";
 
+/** @typedef {import("./api.js").LinkStatus} LinkStatus */
+/** @typedef {import("./api.js").ListResult} ListResult */
+/** @typedef {import("./api.js").Person} Person */
+/** @typedef {import("./api.js").Run} Run */
+/** @typedef {import("./api.js").Submitted} Submitted */
+/** @typedef {import("./api.js").UserEvent} UserEvent */
+/** @typedef {import("./api.js").WrittenAssertion} WrittenAssertion */
 /** @typedef {import("./sign.js").Signed} Signed */
-/** @typedef {import("../runs.js").Run} Run */
-/** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
+/** @typedef {import("./signingkey.js").SigningKey} SigningKey */
+/** @template T @typedef {import("../sequence.js").Many<T>} Many */
+/** @template T @typedef {import("../sequence.js").Sequence<T>} Sequence */
 /**
- * @typedef {object} UserEvent
- * @property {string} userExternalId
- * @property {string} eventType
- * @property {string | Date} occurredAt
- * @property {string} [eventExternalId] your own ID of the event, such as an order's number; the node keeps only a digest
+ * @typedef {object} ClientOptions
+ * @property {string} [apiKey]
+ * @property {number} [timeout] of each request, in milliseconds; 30 seconds by default
+ * @property {number} [retryFor] for how many milliseconds a request is repeated while the node is busy or does not
+ *   answer; a minute by default, and 0 turns that off
  */
-/**
- * @typedef {object} History
- * @property {string} subject
- * @property {number} tier
- * @property {number} events
- * @property {number} days
- * @property {boolean} linked
- * @property {string} [firstSeen]
- * @property {string} [lastSeen]
- * @property {{domain: string, type: string, events: number}[]} counts
- */
-/**
- * @typedef {object} Assertion what a node says about an assertion; `verifyAssertion` returns what is proved
- * @property {string} id
- * @property {string} type
- * @property {string} artifactHash
- * @property {string} createdAt
- * @property {boolean} revoked
- * @property {{id: string, name: string}} issuer
- * @property {string | null} [scope]
- * @property {string | null} [context]
- */
-/**
- * @typedef {object} Coverage which logs an answer draws on; see /manual/reference/coverage
- * @property {string} state "current", "stale" or "partial"
- * @property {number} logs
- * @property {string} [currentAsOf]
- * @property {number} [stale]
- * @property {number} [missing]
- * @property {number} [setAside]
- * @property {number} [lacking]
- * @property {string[]} [reasons]
- * @property {string[]} [staleHomes]
- * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
- * @property {boolean} [cutOff] more than half of the other nodes are silent
- * @property {boolean} [alone] the node follows no other, so it has searched only its own records
- * @property {boolean} [unverifiedClaims] the list or history may lack claims whose keys the node cannot confirm
- * @property {string} [mirrorOf] the URL of a public node, if the one that answers is a mirror without a domain
- */
-/**
- * @typedef {object} Position what one domain says about a file
- * @property {string} [domain]
- * @property {boolean} [unconfirmed]
- * @property {string} assertion its ID
- * @property {string} type
- * @property {boolean} [withdrawn]
- * @property {string} [similar]
- * @property {string} [also]
- * @property {boolean} [caution]
- * @property {boolean} [leading]
- * @property {boolean} [contradicts]
- * @property {boolean} [orderUnknown]
- */
-/**
- * @typedef {object} Lookup
- * @property {string} artifactHash
- * @property {Assertion[]} assertions
- * @property {boolean} conflicts
- * @property {boolean} [truncated]
- * @property {Position[]} [positions]
- * @property {Coverage} [coverage]
- */
-/** @typedef {{domain: string, assertion: Assertion, codes: string[], inForce?: boolean}} Change */
+/** @typedef {import("../deadline.js").Limits & Pick<ClientOptions, "retryFor">} CallOptions */
 
-/** A node's refusal of a request. */
-export class NodeError extends Error {
-  /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
-  constructor(response, answer) {
-    super(answer.error ?? `the node answered with status ${response.status}`);
-    this.name = "NodeError";
-    this.status = response.status;
-    /** The protocol's code, if there is one for this refusal. */
-    this.code = answer.code;
-    /** What to do about it. */
-    this.hint = answer.hint;
-    /** The operator's notice, if the node withholds the record. */
-    this.withheld = answer.withheld;
-    /** The seconds after which the same request may succeed, if the node says so. */
-    this.retryAfter = Number(response.headers.get("Retry-After")) || undefined;
-  }
+/** The most rows that a node returns in one page. */
+const MAX_PAGE = 200;
+
+/** Returns a path from its segments. @param {...string} segments */
+const pathOf = (...segments) => `/${segments.map(encodeURIComponent).join("/")}`;
+
+/** Returns a GET request, whose query has the values that are set. @param {string} path @param {object} [values] */
+function get(path, values = {}) {
+  const query = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
+  return { method: "GET", path: path + (query && `?${query}`) };
 }
 
-/**
- * Returns the error for an answer other than success. A gateway's page says nothing about the request, so it is only
- * a NodeError if it reports a temporary failure. All of a node's refusals have the members `error` and `hint`.
- * @param {Response} response
- */
-async function errorOf(response) {
-  const answer = await response.json().catch(() => null);
-  const isRefusal = typeof answer?.error === "string" && typeof answer.hint === "string";
-  if (isRefusal) return new NodeError(response, answer);
-  if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
-  return new Error(`something other than a node answered with status ${response.status}`);
-}
+/** @param {string} path @param {object | string} [body] */
+const post = (path, body) => ({ method: "POST", path, body });
 
-/**
- * Returns the ID of a claim, or undefined if it has no signature, which the node then says.
- * @param {string | {sig?: string}} claim
- */
-function idOfClaim(claim) {
-  try {
-    const { sig } = typeof claim === "string" ? JSON.parse(claim) : claim;
-    return `claim_${hex(sha256(sig))}`;
-  } catch {
-    return undefined;
-  }
-}
-
-/**
- * Returns the ID of an assertion, or undefined if its payload is malformed, which the node then says.
- * @param {string | object} payload
- */
-function idOfAssertion(payload) {
-  try {
-    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
-    return `assertion_${hex(sha256(canonical(parse(bytesOf(text), 8), false).text))}`;
-  } catch {
-    return undefined;
-  }
-}
-
-/**
- * Returns a node's answer. Proxies, caches and filters for robots report success too, so the answer must have a
- * member that every node sends, with the hash or the ID that was asked for.
- * @param {Promise<any>} request from `Client.request`
- * @param {string} member the name of a text or a list, such as "assertion.id"
- * @param {string} [wanted] its value in either case, if the request determines it
- */
-async function confirmed(request, member, wanted) {
-  const answer = await request.catch((error) => {
-    if (error?.name !== "SyntaxError") throw error;
-  });
-  const value = member.split(".").reduce((object, name) => object?.[name], answer);
-  if (typeof value !== "string" && !Array.isArray(value)) {
-    throw new Error(`something other than a node answered: the answer has no ${member}`);
-  }
-  if (wanted && String(value).toLowerCase() !== String(wanted).toLowerCase()) {
-    throw new Error(`something other than a node answered: the answer is not about ${wanted}`);
-  }
-  return answer;
-}
+/** Returns the subject that names a person, if any. @param {object} person @returns {string | undefined} */
+const subjectOf = (person) => Object(person).subject;
 
 /**
  * Returns the error for a revocation that has not ended its assertion.
- * @param {import("../runs.js").WriteResult} result
+ * @param {import("./api.js").WriteResult} result
  */
 function errorOfRevocation(result) {
   if (result.status < 300) return new Error("the assertion is still active, because the key is not anchored");
-  const headers = { "Retry-After": String(result.retryAfter ?? 0) };
-  return new NodeError(new Response(null, { status: result.status, headers }), result);
-}
-
-/** Returns the path of an issuer's runs, or of one of them. @param {string} issuerId @param {...string} more */
-const runsPath = (issuerId, ...more) => `/issuers/${[issuerId, "runs", ...more].map(encodeURIComponent).join("/")}`;
-
-/** Returns a query with its question mark, or "" if no value is set. @param {object} values */
-function queryOf(values) {
-  const query = String(new URLSearchParams(Object.entries(values).filter(([, value]) => value)));
-  return query && `?${query}`;
+  return errorOfItem(result);
 }
 
 /**
  * Calls one node. Its methods throw a NodeError if the node refuses, and an Error if the answer is not the node's
- * answer to that request. They never repeat a request.
+ * answer to that request. Unless a method says otherwise, it is repeated while the node is busy or does not answer.
  */
 export class Client {
-  #url;
-  #apiKey;
-  #timeout;
-  /** @type {Record<string, string>} */
-  #runHeaders = {};
+  /** @type {import("./call.js").Connection} */
+  #connection;
+  #hasOwnTimeout;
+  /** @type {string | undefined} */
+  #issuerId;
 
-  /**
-   * @param {string | URL} url such as https://node.example
-   * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
-   */
-  constructor(url, { apiKey, timeout = 30_000 } = {}) {
+  /** @param {string | URL} url such as https://node.example @param {ClientOptions} [options] */
+  constructor(url, { apiKey, timeout, retryFor = 60_000 } = {}) {
     const { protocol, origin } = new URL(url);
     if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
     const local = isLoopback(origin);
     if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
     // fetch would quote a malformed key in its error.
     if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
-    this.#url = baseOf(url);
-    this.#apiKey = apiKey?.trim();
-    this.#timeout = timeout;
+    if (timeout !== undefined && !(timeout > 0))
+      throw new TypeError("timeout must be a positive number of milliseconds");
+    if (!(retryFor >= 0)) throw new TypeError("retryFor must be a number of milliseconds, or 0");
+    this.#connection = {
+      url: baseOf(url),
+      apiKey: apiKey?.trim(),
+      timeout: timeout ?? 30_000,
+      retryFor,
+      runHeaders: {},
+    };
+    this.#hasOwnTimeout = timeout !== undefined;
+  }
+
+  /** @param {CallOptions} [options] */
+  #call(options) {
+    return new Call(this.#connection, options);
+  }
+
+  /** Returns the ID of the API key's issuer, for which it asks the node once. @param {Call} call */
+  async #issuer(call) {
+    this.#issuerId ??= (await call.send(get("/api-key"), { issuerId: ANY, scopes: ANY })).issuerId;
+    return /** @type {string} */ (this.#issuerId);
   }
 
   /**
    * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
    * each domain, so call this again for each piece of work.
+   * @param {import("../deadline.js").Limits} [limits] for all those requests together
    */
-  keys() {
-    return keysAt(this.#url);
+  keys(limits) {
+    return keysAt(this.#connection.url, limits);
   }
 
   /**
    * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
-   * it does not check that a node has answered.
+   * it does not check that a node has answered, and it is only repeated if this call has the option `retryFor`.
    * @param {string} method
    * @param {string} path begins with a slash
    * @param {object | string} [body] a string is sent unchanged
+   * @param {CallOptions} [options]
    * @returns {Promise<any>}
    */
-  async request(method, path, body) {
+  async request(method, path, body, options) {
     if (!path.startsWith("/")) throw new TypeError("the path must begin with a slash");
-    const headers = new Headers({ Accept: "application/json", ...(method === "POST" && this.#runHeaders) });
-    if (this.#apiKey) headers.set("X-Api-Key", this.#apiKey);
-    if (body !== undefined) headers.set("Content-Type", "application/json");
-    const response = await fetch(this.#url + path, {
-      method,
-      headers,
-      body: typeof body === "object" ? JSON.stringify(body) : body,
-      redirect: "error", // a redirect would take the API key along
-      signal: AbortSignal.timeout(this.#timeout),
-    });
-    if (!response.ok) throw await errorOf(response);
-    const text = await response.text();
-    return text ? JSON.parse(text) : undefined;
-  }
-
-  /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
-  submitClaim(claim) {
-    return confirmed(this.request("POST", "/claims", claim), "claimId", idOfClaim(claim));
-  }
-
-  /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
-  sendEvent(event) {
-    return confirmed(this.request("POST", "/events", event), "claimId");
+    const call = this.#call({ ...options, retryFor: options?.retryFor ?? 0 });
+    const { answer, text } = await call.repeat(() => call.exchange({ method, path, body }));
+    return answer ?? (text ? JSON.parse(text) : undefined);
   }
 
   /**
-   * Returns how many events a user has. The user can see that you asked.
-   * @param {{userExternalId: string} | {subject: string}} person
-   * @returns {Promise<History>}
+   * Has the node sign an event. Doing so again is harmless.
+   * @param {UserEvent} event @param {CallOptions} [options] @returns {Promise<Submitted>}
    */
-  async history(person) {
-    const { subject } = /** @type {{subject?: string}} */ (person ?? {});
-    const request = this.request("POST", "/resolve", person);
-    await confirmed(request, "counts");
-    return confirmed(request, "subject", subject);
+  async sendEvent(event, options) {
+    return this.#call(options).send(post("/events", event), { claimId: ANY });
   }
 
-  /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
-  async lookUp(hash) {
-    const request = this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
-    await confirmed(request, "assertions");
-    return confirmed(request, "artifactHash", hash);
+  /**
+   * Has the node sign any number of events. A refused one does not stop the others. If you await the call, it throws a
+   * NodeError with `results` unless all are stored. If you iterate, you get each one's result in order.
+   *
+   * It reads 10,000 events ahead, and keeps a user's events that are less than two minutes apart in one request, so
+   * that the node can tell them apart. If a whole request fails, the call ends, and the list can be sent again.
+   * @param {Many<UserEvent>} events
+   * @param {CallOptions & {receipts?: boolean, inMinutes?: boolean}} [options] `receipts: false` makes the results much
+   *   smaller; `inMinutes` says that the source has no seconds, so that each whole minute stands for any time in it
+   * @returns {Sequence<ListResult>}
+   */
+  sendEvents(events, options = {}) {
+    return sequenceOf(eventResults(this.#call(options), events, options), demandStored);
+  }
+
+  /**
+   * Returns how many events a user has. The user can see that you asked. With a `timeout`, the node answers shortly
+   * before it, and lists the nodes that it is still waiting for in `unanswered`. The request is only repeated if this
+   * call has the option `retryFor`, because a checkout may be waiting.
+   * @param {Person} person @param {CallOptions} [options] @returns {Promise<import("./api.js").History>}
+   */
+  async history(person, options) {
+    const call = this.#call({ ...options, retryFor: options?.retryFor ?? 0 });
+    const tellsWait = this.#hasOwnTimeout || options?.timeout !== undefined;
+    const wanted = { counts: ANY, subject: subjectOf(person) };
+    const history = await call.send({ ...post("/resolve", person), tellsWait }, wanted);
+    return { coverage: { state: "unknown", logs: 0 }, ...history };
+  }
+
+  /**
+   * Returns a code and a URL with which a user links their account. It replaces any earlier code.
+   * @param {import("./api.js").Invitee} person
+   * @param {CallOptions} [options]
+   * @returns {Promise<import("./api.js").Invitation>}
+   */
+  async invite(person, options) {
+    return this.#call(options).send(post("/links", person), { code: ANY, url: ANY, subject: subjectOf(person) });
+  }
+
+  /**
+   * Reports whether a user has linked an account. A proxy may log the user's ID, which is part of this request's URL.
+   * @param {Person} person @param {CallOptions} [options] @returns {Promise<LinkStatus>}
+   */
+  async linkStatus(person, options) {
+    return this.#call(options).send(get("/links/status", person), { subject: subjectOf(person) });
+  }
+
+  /**
+   * Ends a user's link, if there is one. A proxy may log the user's ID, as with `linkStatus`.
+   * @param {Person} person @param {CallOptions} [options]
+   */
+  async unlink(person, options) {
+    const call = this.#call(options);
+    // A second DELETE would be refused, so each attempt begins with the status.
+    await call.repeat(async () => {
+      const { linked, id } = await call.once(get("/links/status", person), { subject: subjectOf(person) });
+      if (linked) await call.once({ method: "DELETE", path: pathOf("links", id) }, { ended: id });
+    });
+  }
+
+  /**
+   * Erases a user's events, or up to 100 claims, permanently. Check `kept`, which counts the public claims that remain.
+   * After a repeat, the other counts leave out what the first attempt has erased.
+   * @param {import("./api.js").ErasureOrder} order
+   * @param {CallOptions} [options]
+   * @returns {Promise<import("./api.js").ErasureStatus>}
+   */
+  async erase(order, options) {
+    const call = this.#call(options);
+    const path = pathOf("issuers", await this.#issuer(call), "events", "erase");
+    return call.send(post(path, order), { erasureId: ANY, state: ANY });
+  }
+
+  /**
+   * Returns the rows of your organisation's access log, by default the oldest first.
+   * @param {import("./api.js").AccessLogQuery} [query] its `limit` is the size of a page, and all pages are read
+   * @param {CallOptions} [options]
+   * @returns {Sequence<import("./api.js").AuditRow>}
+   */
+  accessLog(query = {}, options) {
+    const call = this.#call(options);
+    const read = async (/** @type {string | undefined} */ cursor) => {
+      const page = await call.send(get("/audit/events", { limit: MAX_PAGE, ...query, cursor }), { rows: ANY });
+      return { items: page.rows, next: page.more ? page.cursor : undefined };
+    };
+    return sequenceOf(fromPages(read, query.cursor));
+  }
+
+  /**
+   * Submits a claim. Doing so again is harmless.
+   * @param {string} claim @param {CallOptions} [options] @returns {Promise<Submitted>}
+   */
+  async submitClaim(claim, options) {
+    return this.#call(options).send(post("/claims", claim), { claimId: idOfClaim(claim) });
+  }
+
+  /**
+   * Submits any number of claims. A refused one does not stop the others. If you await the call, it throws a NodeError
+   * with `results` unless all are stored. If you iterate, you get each one's result in order.
+   * @param {Many<string>} claims
+   * @param {CallOptions & {receipts?: boolean}} [options] `receipts: false` makes the results much smaller
+   * @returns {Sequence<ListResult>}
+   */
+  submitClaims(claims, options = {}) {
+    return sequenceOf(claimResults(this.#call(options), claims, options), demandStored);
+  }
+
+  /**
+   * Lists the assertions about a file.
+   * @param {string} hash @param {CallOptions} [options] @returns {Promise<import("./api.js").Lookup>}
+   */
+  async lookUp(hash, options) {
+    return this.#call(options).send(get("/assertions", { hash }), { assertions: ANY, artifactHash: hash });
+  }
+
+  /**
+   * Lists the assertions about any number of files, with one result for each hash, in order. It needs the scope `lookup`.
+   * @param {Many<string>} hashes @param {CallOptions} [options] @returns {Sequence<import("./api.js").LookupEntry>}
+   */
+  lookUpMany(hashes, options) {
+    return sequenceOf(lookupResults(this.#call(options), hashes));
   }
 
   /**
    * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
    * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
-   * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
+   * @param {CallOptions} [options]
+   * @returns {Promise<import("./api.js").Changes>}
    */
-  changes(cursor = "") {
-    const query = cursor && `?cursor=${encodeURIComponent(cursor)}`;
-    return confirmed(this.request("GET", `/assertions/changes${query}`), "changes");
+  async changes(cursor = "", options) {
+    return this.#call(options).send(get("/assertions/changes", { cursor }), { changes: ANY });
   }
 
   /**
    * Returns an assertion with its proof, for `verifyAssertion`.
-   * @param {string} id
-   * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
+   * @param {string} id @param {CallOptions} [options] @returns {Promise<import("./api.js").ProvenAssertion>}
    */
-  assertion(id) {
-    return confirmed(this.request("GET", `/assertions/${encodeURIComponent(id)}`), "assertion.id", id);
+  async assertion(id, options) {
+    return this.#call(options).send(get(pathOf("assertions", id)), { "assertion.id": id });
   }
 
   /**
@@ -293,18 +280,22 @@ export class Client {
    * @param {Signed} signed from `signAssertion`
    * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string, noContentCode?: boolean}}
    *   [metadata] not signed
-   * @returns {Promise<{assertion: Assertion}>}
+   * @param {CallOptions} [options]
+   * @returns {Promise<WrittenAssertion>}
    */
-  createAssertion(signed, metadata) {
-    const request = this.request("POST", "/assertions", { ...metadata, ...signed });
-    return confirmed(request, "assertion.id", idOfAssertion(signed?.payload));
+  async createAssertion(signed, metadata, options) {
+    const wanted = { "assertion.id": idOfAssertion(signed?.payload) };
+    return this.#call(options).send(post("/assertions", { ...metadata, ...signed }), wanted);
   }
 
-  /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
-  revokeAssertion(signed) {
+  /**
+   * Revokes an assertion.
+   * @param {Signed} signed from `signRevocation` @param {CallOptions} [options] @returns {Promise<WrittenAssertion>}
+   */
+  async revokeAssertion(signed, options) {
     const { assertionId } = JSON.parse(signed.payload);
-    const request = this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
-    return confirmed(request, "assertion.id", assertionId);
+    const path = pathOf("assertions", assertionId, "revoke");
+    return this.#call(options).send(post(path, signed), { "assertion.id": assertionId });
   }
 
   /**
@@ -315,70 +306,79 @@ export class Client {
    */
   inRun(id, source = "") {
     if (!/^run_[0-9a-f]{32}$/.test(id)) throw new TypeError("the ID of a run must come from newRunId");
-    const client = new Client(this.#url, { apiKey: this.#apiKey, timeout: this.#timeout });
-    client.#runHeaders = runHeaders(id, source);
+    const client = new Client(this.#connection.url);
+    client.#connection = { ...this.#connection, runHeaders: runHeaders(id, source) };
+    client.#hasOwnTimeout = this.#hasOwnTimeout;
     return client;
   }
 
   /**
-   * Lists an issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
-   * @param {string} issuerId
-   * @param {{kind?: Run["kind"], limit?: number, cursor?: string}} [options]
-   * @returns {Promise<{issuerId: string, runs: Run[], nextCursor?: string}>}
+   * Lists your issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
+   * @param {import("./api.js").RunQuery} [query] its `limit` is the size of a page, and all pages are read
+   * @param {CallOptions} [options]
+   * @returns {Sequence<Run>}
    */
-  async runs(issuerId, options = {}) {
-    const request = this.request("GET", runsPath(issuerId) + queryOf(options));
-    await confirmed(request, "runs");
-    return confirmed(request, "issuerId", issuerId);
+  runs(query = {}, options) {
+    const call = this.#call(options);
+    const read = async (/** @type {string | undefined} */ cursor) => {
+      const issuerId = await this.#issuer(call);
+      const request = get(pathOf("issuers", issuerId, "runs"), { limit: MAX_PAGE, ...query, cursor });
+      const { runs, nextCursor } = await call.send(request, { runs: ANY, issuerId });
+      return { items: runs, next: nextCursor };
+    };
+    return sequenceOf(fromPages(read, query.cursor));
   }
 
   /**
    * Returns a run, with a page of its assertions.
-   * @param {string} issuerId
-   * @param {string} runId
-   * @param {{limit?: number, cursor?: string}} [options]
-   * @returns {Promise<import("../runs.js").RunDetails>}
+   * @param {string} runId @param {CallOptions & {limit?: number, cursor?: string}} [options] @returns {Promise<Run>}
    */
-  run(issuerId, runId, options = {}) {
-    return confirmed(this.request("GET", runsPath(issuerId, runId) + queryOf(options)), "runId", runId);
+  async run(runId, { limit, cursor, ...options } = {}) {
+    const call = this.#call(options);
+    return call.send(get(pathOf("issuers", await this.#issuer(call), "runs", runId), { limit, cursor }), { runId });
   }
 
   /**
    * Undoes a run: it removes its private events, or revokes its assertions permanently. After a failure, another call
    * continues the work. The result counts what this call has removed and revoked, and the assertions that had been
    * replaced, whose successors stay.
-   * @param {string} issuerId
    * @param {string} runId
-   * @param {{key?: import("./signingkey.js").SigningKey, reason?: string}} [options] for the revocations
+   * @param {CallOptions & {key?: SigningKey, reason?: string}} [options] the key and the reason are for the revocations
    * @returns {Promise<Run & {removed: number, revoked: number, replaced: number}>}
    */
-  async undoRun(issuerId, runId, { key, reason } = {}) {
+  async undoRun(runId, { key, reason, ...options } = {}) {
+    const call = this.#call(options);
+    const issuerId = await this.#issuer(call);
+    const path = pathOf("issuers", issuerId, "runs", runId);
     const counts = await revokeRun({
-      read: (page) => this.run(issuerId, runId, page),
+      read: (page) => call.send(get(path, page), { runId }),
       sign(assertionId) {
         if (!key) throw new TypeError("undoing a run of assertions needs a signing key");
         return signRevocation({ issuerId, assertionId, reason }, key);
       },
-      send: (batch) => confirmed(this.request("POST", "/assertions/batch", batch), "results"),
+      send: (batch) => call.once(post("/assertions/batch", batch), { results: ANY }),
       errorOf: errorOfRevocation,
+      retry: (attempt) => call.repeat(attempt),
     });
-    const undone = await confirmed(this.request("POST", runsPath(issuerId, runId, "undo")), "runId", runId);
-    return { ...undone, ...counts };
+    return { ...(await call.send(post(`${path}/undo`), { runId })), ...counts };
   }
 
   /**
-   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
+   * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`. The registration
+   * itself is not repeated, because it uses up a challenge.
    * @param {string} issuerId
-   * @param {import("./signingkey.js").SigningKey} key
+   * @param {SigningKey} key
+   * @param {CallOptions} [options]
    * @returns {Promise<{key: {fingerprint: string}}>}
    */
-  async registerKey(issuerId, key) {
-    const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
-    const { challenge } = await confirmed(this.request("POST", `${path}/challenge`), "challenge");
+  async registerKey(issuerId, key, options) {
+    const call = this.#call(options);
+    const path = pathOf("issuers", issuerId, "keys");
+    const { challenge } = await call.send(post(`${path}/challenge`), { challenge: ANY });
     // The text is built here, because a node must not choose what is signed.
     if (!/^[\w-]{16,128}$/.test(challenge)) throw new Error("the node's challenge is malformed");
     const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
     const body = { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature };
-    return confirmed(this.request("POST", path, body), "key.fingerprint", key.fingerprint);
+    return call.once(post(path, body), { "key.fingerprint": key.fingerprint });
   }
 }

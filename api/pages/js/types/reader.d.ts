@@ -1,4 +1,5 @@
-export type Coverage = import("./mir/client.js").Coverage;
+export type Coverage = import("./mir/api.js").Coverage;
+export type Limits = import("./deadline.js").Limits;
 export type Pixels = {
     data: Uint8Array | Uint8ClampedArray;
     width: number;
@@ -121,7 +122,7 @@ export type Said = {
         frames?: Track;
         sound?: Track;
     };
-    assertion: import("./mir/client.js").Assertion;
+    assertion: import("./mir/api.js").Assertion;
 };
 export type Result = {
     artifactHash: string;
@@ -218,21 +219,36 @@ export declare class Reader {
      * @param {boolean} [options.searchSound] also sends codes of the sound, which reveal something about what is said
      * @param {Float32Array} [options.samples] Node.js needs these for that search: mono, at 8,000 Hz, from -1 to 1
      * @param {string} [options.language] of the sentences, such as "es"; English by default
+     * @param {number} [options.timeout] the milliseconds after which the whole check fails with a `TimeoutError`
+     * @param {AbortSignal} [options.signal] makes the check fail with the signal's reason
      * @returns {Promise<Result>}
      */
-    check(file: Blob | Uint8Array | ArrayBuffer, { pixels, onlyHash, searchSound, samples, language }?: {
+    check(file: Blob | Uint8Array | ArrayBuffer, { pixels, onlyHash, searchSound, samples, language, ...limits }?: {
         pixels?: Pixels;
         onlyHash?: boolean;
         searchSound?: boolean;
         samples?: Float32Array;
         language?: string;
+        timeout?: number;
+        signal?: AbortSignal;
     }): Promise<Result>;
+    /**
+     * Returns the answers about any number of files, in the order of their hashes. It finds only exact files, as `check`
+     * does with `onlyHash`. The first failure ends the list, and is a TypeError if a hash is malformed.
+     * @param {import("./sequence.js").Many<string>} hashes SHA-256 hashes, each as 64 hex digits
+     * @param {Limits & {language?: string}} [options] the limits are for the whole list
+     * @returns {import("./sequence.js").Sequence<Result>}
+     */
+    checkHashes(hashes: import("./sequence.js").Many<string>, { language, ...limits }?: Limits & {
+        language?: string;
+    }): import("./sequence.js").Sequence<Result>;
     /**
      * Reads anything else, such as a claim. The question may be called for several nodes in turn, so it must not write.
      * @template T @param {(node: import("./mir.js").Client) => Promise<T>} question
+     * @param {Limits} [limits]
      * @returns {Promise<{answer: T, node: string}>}
      */
-    ask<T>(question: (node: import("./mir.js").Client) => Promise<T>): Promise<{
+    ask<T>(question: (node: import("./mir.js").Client) => Promise<T>, limits?: Limits): Promise<{
         answer: T;
         node: string;
     }>;

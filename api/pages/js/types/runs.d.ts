@@ -1,62 +1,12 @@
-export type Run = {
-    runId: string;
-    kind: "assertions" | "events";
-    /**
-     * the sender's name for it, which only the issuer's team sees
-     */
-    source?: string;
-    maker?: {
-        accountId?: string;
-        apiKeyId?: string;
-        name?: string;
-        own: boolean;
-    };
-    startedAt: string;
-    /**
-     * how many assertions or events it has stored, including any that have ended since
-     */
-    count: number;
-    undoneAt?: string;
-};
-export type RunAssertion = {
-    id: string;
-    type: string;
-    artifactHash: string;
-    originalFilename?: string;
-    /**
-     * the ID that undoing the run has to revoke, if any
-     */
-    active?: string;
-    /**
-     * the ID of a successor that undoing this run leaves alone
-     */
-    supersededBy?: string;
-};
-export type RunDetails = Run & {
-    assertions?: RunAssertion[];
-    nextCursor?: string;
-};
-export type WriteResult = {
-    status: number;
-    proven?: {
-        assertion: {
-            id: string;
-            revoked: boolean;
-        };
-    };
-    error?: string;
-    hint?: string;
-    code?: string;
-    retryAfter?: number;
-};
+export type WriteResult = import("./mir/api.js").WriteResult;
 export type Revoker = {
     /**
-     * returns a page of the run
+     * returns a page
      */
     read: (page: {
         limit: number;
         cursor?: string;
-    }) => Promise<RunDetails>;
+    }) => Promise<import("./mir/api.js").Run>;
     /**
      * returns a signed revocation
      */
@@ -74,7 +24,7 @@ export type Revoker = {
     /**
      * may repeat an attempt that has failed
      */
-    retry?: (attempt: () => Promise<void>) => Promise<void>;
+    retry: (attempt: () => Promise<void>) => Promise<void>;
     onProgress?: (revoked: number) => void;
 };
 /** Returns the ID for a new run. */

@@ -70,7 +70,7 @@ export class Domains {
    * Returns the source of keys for one answer. A mirror on this machine has asked the domains itself, so it takes the
    * place of DNS. Any node can call itself a mirror, so that only counts at a loopback address.
    * @param {import("../mir/client.js").Client} node @param {string} url of that node
-   * @param {import("../mir/client.js").Coverage} [coverage] of its answer
+   * @param {import("../mir/api.js").Coverage} [coverage] of its answer
    */
   at(node, url, coverage) {
     const isOwnMirror = coverage?.mirrorOf && isLoopback(url);

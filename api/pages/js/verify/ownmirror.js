@@ -22,7 +22,7 @@ export class OwnMirror {
     if (!this.#confirmed) this.demand((await node.request("GET", "/coverage"))?.coverage);
   }
 
-  /** Throws unless an answer comes from a mirror. @param {import("../mir/client.js").Coverage} [coverage] */
+  /** Throws unless an answer comes from a mirror. @param {import("../mir/api.js").Coverage} [coverage] */
   demand(coverage) {
     this.#confirmed = Boolean(coverage?.mirrorOf);
     if (!this.#confirmed) throw new Error("this node is not a mirror, so a look-up there would not be private");

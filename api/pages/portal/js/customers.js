@@ -9,20 +9,10 @@ let userExternalId = "";
 /** @param {string} time */
 const day = (time) => new Date(time).toLocaleDateString(document.documentElement.lang, { dateStyle: "medium" });
 
-/**
- * @typedef {object} History
- * @property {number} events
- * @property {string} firstSeen
- * @property {string} lastSeen
- * @property {{type: string, domain: string, events: number}[]} counts
- * @property {boolean} [summary]
- * @property {number} [sameAccount]
- * @property {{domain: string, summary?: boolean}[]} [platforms]
- * @property {{node: string, about?: string, why: string}[]} [unanswered]
- */
+/** @typedef {import("../../js/mir/api.js").History} History */
 
 /** @param {History} history */
-function total({ events, firstSeen, lastSeen, summary }) {
+function total({ events, firstSeen = "", lastSeen = "", summary }) {
   if (events === 0) return text("do.customer.none", userExternalId);
   if (summary) return text("do.customer.summary", userExternalId, events);
   const key = events === 1 ? "do.customer.found.1" : "do.customer.found";

@@ -8,7 +8,7 @@ import { form, open } from "./eventlist.js";
 import { sendList } from "./listupload.js";
 import { allowChecks, deferChecks, membersOf } from "./portal.js";
 
-/** @typedef {{node: string, state: string, erased: number, kept: number, dueAt?: string}} Progress */
+/** @typedef {import("../../js/mir/api.js").ErasureProgress} Progress */
 
 /** How often, once a second, the node is asked whether its peers have received an erasure request. */
 const ERASURE_CHECKS = 10;
@@ -20,7 +20,7 @@ function erasureLine({ node, state, erased, kept, dueAt }) {
   return line;
 }
 
-/** @typedef {Progress & {erasureId: string, domain: string, unlogged?: boolean, peers?: Progress[]}} Erasure */
+/** @typedef {import("../../js/mir/api.js").ErasureStatus} Erasure */
 
 /** Shows which nodes have applied a request, until it has spread. @param {Erasure} logged */
 async function follow(logged) {

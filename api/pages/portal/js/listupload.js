@@ -1,52 +1,57 @@
 // Sends the list that the form has read.
+import { inRequests, isPutOff, sendWaiting } from "../../js/batches.js";
 import { runHeaders } from "../../js/runs.js";
 import { Refusal, request, text } from "./common.js";
 import { beginUpload, form, listReader } from "./eventlist.js";
-import { inRequests, showMinutes } from "./listrequests.js";
 import { patiently, withProgress } from "./many.js";
 
-/** @typedef {import("./listrequests.js").Entry} Entry */
+/** @typedef {import("../../js/batches.js").Entry & import("../../js/batches.js").Timing & {event: object}} Entry */
+
+/** How many events make one step of the progress. */
+const STEP = 200;
+
+/** @param {import("../../js/batches.js").BatchItem} result @param {Headers} [headers] */
+function refusalOf(result, headers) {
+  return new Refusal(result.status, result.status === 410 ? { error: text("do.list.erased") } : result, headers);
+}
 
 /** Sends the list, and returns a summary for people. */
 export async function sendList() {
   const { rows, read, refusals } = listReader();
   const counts = { made: 0, known: 0 };
   const upload = await beginUpload();
-  /** @type {Record<string, string>} */
-  const headers = runHeaders(upload.id, upload.name);
 
-  /**
-   * Sends the waiting events with their neighbours, and leaves those waiting that the node cannot take yet.
-   * @param {Entry[]} entries @param {Set<Entry>} waiting
-   */
-  async function send(entries, waiting) {
-    const groups = new Set([...waiting].map(({ group }) => group));
-    const sent = entries.filter(({ group }) => groups.has(group));
-    const events = sent.map(({ event }) => event);
-    const answer = await request("POST", "/events?receipts=false", events, headers);
-    const before = waiting.size;
-    let busy;
-    for (const result of (await answer.json()).results) {
-      const entry = sent[result.index];
-      if (!waiting.has(entry)) continue; // a neighbour keeps its first result
-      if (result.status === 429 || result.status === 503) {
-        busy = new Refusal(result.status, result, answer.headers);
-        continue;
+  /** @returns {Generator<Entry>} */
+  function* events() {
+    for (const row of rows) {
+      for (const entry of read(row)) {
+        yield { ...entry, user: entry.event.userExternalId, at: Date.parse(entry.event.occurredAt) };
       }
-      waiting.delete(entry);
-      if (result.status < 300) counts[result.duplicate ? "known" : "made"]++;
-      else if (result.status === 410) refusals.add(entry.line, new Refusal(410, { error: text("do.list.erased") }));
-      else refusals.add(entry.line, new Refusal(result.status, result));
     }
-    if (busy) throw Object.assign(busy, { progress: waiting.size < before });
+  }
+
+  /** @param {Entry[]} entries @param {Record<string, string>} headers */
+  async function post(entries, headers) {
+    const body = entries.map(({ event }) => event);
+    const inRun = { ...headers, ...runHeaders(upload.id, upload.name) };
+    const response = await request("POST", "/events?receipts=false", body, inRun);
+    return { answer: await response.json(), headers: response.headers };
+  }
+
+  /** @param {Entry[]} entries */
+  function count(entries) {
+    for (const { line, result } of entries.filter((entry) => !isPutOff(entry))) {
+      if (result?.claimId) counts[result.duplicate ? "known" : "made"]++;
+      else if (result) refusals.add(line, refusalOf(result));
+    }
   }
 
   const summary = () => text("do.list.sent", counts.made, counts.known, refusals.count);
-  await withProgress(inRequests(rows, read), summary, async (step) => {
-    for (const entries of step()) {
-      if (showMinutes(entries)) headers["Mir-Precision"] = "minute"; // for the rest of the list too
-      const waiting = new Set(entries);
-      await patiently(() => send(entries, waiting));
+  await withProgress([events()], summary, async (list, show) => {
+    for await (const { entries, headers } of inRequests(list, STEP)) {
+      show(entries[0].line / (rows.at(-1)?.line ?? 1));
+      const attempt = () => sendWaiting(entries, (sent) => post(sent, headers), refusalOf);
+      await patiently(attempt).finally(() => count(entries));
     }
   }).finally(() => refusals.show());
   upload.finish();

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { inRequests } from "../../js/batches.js";
 import { clockColumn, proposeColumns } from "../js/listcolumns.js";
-import { inRequests, showMinutes } from "../js/listrequests.js";
 import { eventReader, lacksSeconds } from "../js/listrules.js";
 import { Fault } from "../js/listtimes.js";
 import { readTable } from "../js/table.js";
@@ -76,36 +76,39 @@ for (const { name, text, encoding, options, rows, error, proposal, minutes } of 
   });
 }
 
-const entry = (line, user, seconds) => ({
-  line,
-  event: { userExternalId: user, occurredAt: new Date(1e12 + 20e3 + seconds * 1e3).toISOString().replace(".000", "") },
-  isMinute: false,
-});
+const entry = (line, user, seconds) => ({ line, user, at: 1e12 + 20e3 + seconds * 1e3, isMinute: false });
 
-test("neighbours share a request, and every row is sent once", () => {
+async function requestsFor(entries) {
+  const requests = [];
+  for await (const request of inRequests(entries, 200)) requests.push(request);
+  return requests;
+}
+
+test("neighbours share a request, and every row is sent once", async () => {
   const rows = Array.from({ length: 12_000 }, (_, line) => entry(line, `u${line % 7}`, line * 200));
   rows[199] = entry(199, "ann", 0);
   rows[200] = entry(200, "ann", 119);
   rows[9000] = entry(9000, "ann", 200);
   rows[9500] = entry(9500, "ann", 320);
   for (let line = 3000; line < 4500; line++) rows[line] = entry(line, "chat", line);
-  const requests = inRequests(rows, (row) => [row]).flatMap((step) => step());
+  const requests = (await requestsFor(rows)).map(({ entries }) => entries);
   assert.deepEqual(
     requests.flatMap((entries) => entries.map(({ line }) => line)).sort((a, b) => a - b),
     [...rows.keys()],
   );
   assert(requests.every(({ length }) => length > 0 && length <= 1000));
-  const ann = requests[0].filter(({ event }) => event.userExternalId === "ann");
+  const ann = requests[0].filter(({ user }) => user === "ann");
   assert.deepEqual(
     ann.map(({ line, group }) => [line, group]),
     [199, 200, 9000].map((line) => [line, ann[0].group]),
   );
 });
 
-test("minutes need evidence", () => {
-  const shows = (...seconds) => showMinutes(seconds.map((second, line) => entry(line, "ann", second)));
-  assert(shows(0, 60, 120, 1, 2, 3, 4, 5, 6, 7, 8, 9));
-  assert(!shows(0, 60, 120, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
-  assert(!shows(0, 60, 60));
-  assert(showMinutes([{ ...entry(1, "ann", 0), isMinute: true }]));
+test("minutes need evidence", async () => {
+  const inMinutes = async (entries) => (await requestsFor(entries))[0].headers["Mir-Precision"] === "minute";
+  const shows = (...seconds) => inMinutes(seconds.map((second, line) => entry(line, "ann", second)));
+  assert(await shows(0, 60, 120, 1, 2, 3, 4, 5, 6, 7, 8, 9));
+  assert(!(await shows(0, 60, 120, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10)));
+  assert(!(await shows(0, 60, 60)));
+  assert(await inMinutes([{ ...entry(1, "ann", 0), isMinute: true }]));
 });

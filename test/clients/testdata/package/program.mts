@@ -4,6 +4,7 @@ import {
   deriveSubject,
   externalKey,
   generateKey,
+  type History,
   hashFile,
   importKey,
   NodeError,
@@ -15,6 +16,7 @@ import {
   signClaim,
   signRevocation,
   type Trust,
+  type UserEvent,
   verifyAssertion,
   verifyClaim,
   verifyLookup,
@@ -51,6 +53,7 @@ check((await verifyReceipt(submitted.receipt ?? "", trust)).record === verified.
 
 const forged = await failure(node.submitClaim(claim.replace("pro", "max")));
 check(forged instanceof NodeError && forged.status === 400 && forged.code === "INVALID_SIGNATURE", "a forgery fails");
+check(forged.requestId, "a refusal names its request");
 for (const metadata of [{ n: Number.NaN }, { at: new Date("") }, { tags: new Set() }, { to: "anna@example.org" }]) {
   check((await failure(signClaim({ ...draft, metadata }, key))) instanceof Rejection, "bad metadata is refused");
 }
@@ -83,7 +86,7 @@ for (const issuerKey of [await importKey(await generateKey()), await importKey(a
   check(proved.artifactHash === artifactHash && proved.revocation, "the assertion and its revocation verify");
 
   const answer = await node.assertion(id);
-  const { createdAt, signed: members } = answer.assertion as any;
+  const { createdAt, signed: members } = answer.assertion;
   const verifiesWith = (changes: object) =>
     verifyAssertion({ ...answer, assertion: { ...answer.assertion, ...changes } }, trust).then(Boolean, () => false);
   check(await verifiesWith({ createdAt: createdAt.replace("Z", "000+00:00") }), "an unsigned time is an instant");
@@ -102,23 +105,29 @@ for (const content of ["first", "second"]) {
   const signed = await signAssertion({ type: "ISSUED_BY", issuerId, artifactHash }, inVault);
   made.push((await job.createAssertion(signed)).assertion.id);
 }
-const { runs } = await node.runs(issuerId, { kind: "assertions" });
+const runs = await node.runs({ kind: "assertions" });
 check(runs.length === 1 && runs[0].source === "Fotos für März" && runs[0].count === 2, "only the job is a run");
-const { assertions, nextCursor } = await node.run(issuerId, runId, { limit: 1 });
+const { assertions, nextCursor } = await node.run(runId, { limit: 1 });
 check(assertions?.[0].active === made[0] && nextCursor, "a run's assertions come in pages");
-check((await failure(node.undoRun(issuerId, runId))) instanceof TypeError, "revocations need a key");
-check((await failure(node.undoRun(issuerId, runId, { key }))) instanceof NodeError, "the key must be registered");
-const undone = await node.undoRun(issuerId, runId, { key: inVault, reason: "a test" });
+check((await failure(node.undoRun(runId))) instanceof TypeError, "revocations need a key");
+check((await failure(node.undoRun(runId, { key }))) instanceof NodeError, "the key must be registered");
+const undone = await node.undoRun(runId, { key: inVault, reason: "a test" });
 check(undone.revoked === 2 && undone.undoneAt, "the run is undone");
 check((await node.assertion(made[1])).assertion.revoked, "its assertions are revoked");
 
-const { claimId } = await node.sendEvent({ userExternalId: "1", eventType: "account.created", occurredAt: new Date() });
-check(claimId && (await node.history({ userExternalId: "1" })).events === 1, "the event is counted");
+const event: UserEvent = { userExternalId: "1", eventType: "account.created", occurredAt: new Date() };
+const sent = await node.sendEvent(event);
+const history: History = await node.history({ userExternalId: "1" }, { timeout: 20_000 });
+check(!sent.private && history.events === 1, "the event is counted");
+check(history.coverage.state !== "unknown" && history.firstLogged && !history.unanswered, "a history says how whole it is");
+for await (const { claimId } of node.sendEvents([event])) check(claimId === sent.claimId, "a list can be iterated");
+const partly = await failure(node.sendEvents([event, { ...event, userExternalId: "\ud800" }]));
+check(partly instanceof NodeError && partly.results?.[0].duplicate && !partly.temporary, "a refused event is an error");
 
 await node.request("POST", `/issuers/${issuerId}/events/key`, { visibility: "private" });
 const list = newRunId();
 await node.inRun(list).sendEvent({ userExternalId: "2", eventType: "account.created", occurredAt: new Date() });
-check((await node.undoRun(issuerId, list)).removed === 1, "a run of events is undone without a key");
+check((await node.undoRun(list)).removed === 1, "a run of events is undone without a key");
 
 check(typeof verifyLookup === "function", "the verifier of look-ups is exported");
 

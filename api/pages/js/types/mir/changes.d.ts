@@ -1,4 +1,4 @@
-export type Change = import("./client.js").Change;
+export type Change = import("./api.js").Change;
 export type Page = {
     changes: Change[];
     files?: string[];

@@ -1,281 +1,154 @@
+export type LinkStatus = import("./api.js").LinkStatus;
+export type ListResult = import("./api.js").ListResult;
+export type Person = import("./api.js").Person;
+export type Run = import("./api.js").Run;
+export type Submitted = import("./api.js").Submitted;
+export type UserEvent = import("./api.js").UserEvent;
+export type WrittenAssertion = import("./api.js").WrittenAssertion;
 export type Signed = import("./sign.js").Signed;
-export type Run = import("../runs.js").Run;
-export type Submitted = {
-    claimId: string;
-    sigHash: string;
-    ingestedAt: string;
-    duplicate: boolean;
-    receipt?: string;
-};
-export type UserEvent = {
-    userExternalId: string;
-    eventType: string;
-    occurredAt: string | Date;
+export type SigningKey = import("./signingkey.js").SigningKey;
+export type Many<T> = import("../sequence.js").Many<T>;
+export type Sequence<T> = import("../sequence.js").Sequence<T>;
+export type ClientOptions = {
+    apiKey?: string;
     /**
-     * your own ID of the event, such as an order's number; the node keeps only a digest
+     * of each request, in milliseconds; 30 seconds by default
      */
-    eventExternalId?: string;
-};
-export type History = {
-    subject: string;
-    tier: number;
-    events: number;
-    days: number;
-    linked: boolean;
-    firstSeen?: string;
-    lastSeen?: string;
-    counts: {
-        domain: string;
-        type: string;
-        events: number;
-    }[];
-};
-export type Assertion = {
-    id: string;
-    type: string;
-    artifactHash: string;
-    createdAt: string;
-    revoked: boolean;
-    issuer: {
-        id: string;
-        name: string;
-    };
-    scope?: string | null;
-    context?: string | null;
-};
-export type Coverage = {
+    timeout?: number;
     /**
-     * "current", "stale" or "partial"
+     * for how many milliseconds a request is repeated while the node is busy or does not
+     * answer; a minute by default, and 0 turns that off
      */
-    state: string;
-    logs: number;
-    currentAsOf?: string;
-    stale?: number;
-    missing?: number;
-    setAside?: number;
-    lacking?: number;
-    reasons?: string[];
-    staleHomes?: string[];
-    /**
-     * nodes without recent news
-     */
-    silent?: {
-        nodes: number;
-        of: number;
-        since: string;
-        domains: string[];
-    };
-    /**
-     * more than half of the other nodes are silent
-     */
-    cutOff?: boolean;
-    /**
-     * the node follows no other, so it has searched only its own records
-     */
-    alone?: boolean;
-    /**
-     * the list or history may lack claims whose keys the node cannot confirm
-     */
-    unverifiedClaims?: boolean;
-    /**
-     * the URL of a public node, if the one that answers is a mirror without a domain
-     */
-    mirrorOf?: string;
+    retryFor?: number;
 };
-export type Position = {
-    domain?: string;
-    unconfirmed?: boolean;
-    /**
-     * its ID
-     */
-    assertion: string;
-    type: string;
-    withdrawn?: boolean;
-    similar?: string;
-    also?: string;
-    caution?: boolean;
-    leading?: boolean;
-    contradicts?: boolean;
-    orderUnknown?: boolean;
-};
-export type Lookup = {
-    artifactHash: string;
-    assertions: Assertion[];
-    conflicts: boolean;
-    truncated?: boolean;
-    positions?: Position[];
-    coverage?: Coverage;
-};
-export type Change = {
-    domain: string;
-    assertion: Assertion;
-    codes: string[];
-    inForce?: boolean;
-};
-/** @typedef {import("./sign.js").Signed} Signed */
-/** @typedef {import("../runs.js").Run} Run */
-/** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
-/**
- * @typedef {object} UserEvent
- * @property {string} userExternalId
- * @property {string} eventType
- * @property {string | Date} occurredAt
- * @property {string} [eventExternalId] your own ID of the event, such as an order's number; the node keeps only a digest
- */
-/**
- * @typedef {object} History
- * @property {string} subject
- * @property {number} tier
- * @property {number} events
- * @property {number} days
- * @property {boolean} linked
- * @property {string} [firstSeen]
- * @property {string} [lastSeen]
- * @property {{domain: string, type: string, events: number}[]} counts
- */
-/**
- * @typedef {object} Assertion what a node says about an assertion; `verifyAssertion` returns what is proved
- * @property {string} id
- * @property {string} type
- * @property {string} artifactHash
- * @property {string} createdAt
- * @property {boolean} revoked
- * @property {{id: string, name: string}} issuer
- * @property {string | null} [scope]
- * @property {string | null} [context]
- */
-/**
- * @typedef {object} Coverage which logs an answer draws on; see /manual/reference/coverage
- * @property {string} state "current", "stale" or "partial"
- * @property {number} logs
- * @property {string} [currentAsOf]
- * @property {number} [stale]
- * @property {number} [missing]
- * @property {number} [setAside]
- * @property {number} [lacking]
- * @property {string[]} [reasons]
- * @property {string[]} [staleHomes]
- * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
- * @property {boolean} [cutOff] more than half of the other nodes are silent
- * @property {boolean} [alone] the node follows no other, so it has searched only its own records
- * @property {boolean} [unverifiedClaims] the list or history may lack claims whose keys the node cannot confirm
- * @property {string} [mirrorOf] the URL of a public node, if the one that answers is a mirror without a domain
- */
-/**
- * @typedef {object} Position what one domain says about a file
- * @property {string} [domain]
- * @property {boolean} [unconfirmed]
- * @property {string} assertion its ID
- * @property {string} type
- * @property {boolean} [withdrawn]
- * @property {string} [similar]
- * @property {string} [also]
- * @property {boolean} [caution]
- * @property {boolean} [leading]
- * @property {boolean} [contradicts]
- * @property {boolean} [orderUnknown]
- */
-/**
- * @typedef {object} Lookup
- * @property {string} artifactHash
- * @property {Assertion[]} assertions
- * @property {boolean} conflicts
- * @property {boolean} [truncated]
- * @property {Position[]} [positions]
- * @property {Coverage} [coverage]
- */
-/** @typedef {{domain: string, assertion: Assertion, codes: string[], inForce?: boolean}} Change */
-/** A node's refusal of a request. */
-export declare class NodeError extends Error {
-    status: number;
-    /** The protocol's code, if there is one for this refusal. */
-    code: string | undefined;
-    /** What to do about it. */
-    hint: string | undefined;
-    /** The operator's notice, if the node withholds the record. */
-    withheld: object | undefined;
-    /** The seconds after which the same request may succeed, if the node says so. */
-    retryAfter: number | undefined;
-    /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
-    constructor(response: Response, answer: {
-        error?: string;
-        hint?: string;
-        code?: string;
-        withheld?: object;
-    });
-}
+export type CallOptions = import("../deadline.js").Limits & Pick<ClientOptions, "retryFor">;
 /**
  * Calls one node. Its methods throw a NodeError if the node refuses, and an Error if the answer is not the node's
- * answer to that request. They never repeat a request.
+ * answer to that request. Unless a method says otherwise, it is repeated while the node is busy or does not answer.
  */
 export declare class Client {
     #private;
-    /**
-     * @param {string | URL} url such as https://node.example
-     * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
-     */
-    constructor(url: string | URL, { apiKey, timeout }?: {
-        apiKey?: string;
-        timeout?: number;
-    });
+    /** @param {string | URL} url such as https://node.example @param {ClientOptions} [options] */
+    constructor(url: string | URL, { apiKey, timeout, retryFor }?: ClientOptions);
     /**
      * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
      * each domain, so call this again for each piece of work.
+     * @param {import("../deadline.js").Limits} [limits] for all those requests together
      */
-    keys(): import("./keys.js").Keys;
+    keys(limits?: import("../deadline.js").Limits): import("./keys.js").Keys;
     /**
      * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
-     * it does not check that a node has answered.
+     * it does not check that a node has answered, and it is only repeated if this call has the option `retryFor`.
      * @param {string} method
      * @param {string} path begins with a slash
      * @param {object | string} [body] a string is sent unchanged
+     * @param {CallOptions} [options]
      * @returns {Promise<any>}
      */
-    request(method: string, path: string, body?: object | string): Promise<any>;
-    /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
-    submitClaim(claim: string): Promise<Submitted>;
-    /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
-    sendEvent(event: UserEvent): Promise<Submitted>;
+    request(method: string, path: string, body?: object | string, options?: CallOptions): Promise<any>;
     /**
-     * Returns how many events a user has. The user can see that you asked.
-     * @param {{userExternalId: string} | {subject: string}} person
-     * @returns {Promise<History>}
+     * Has the node sign an event. Doing so again is harmless.
+     * @param {UserEvent} event @param {CallOptions} [options] @returns {Promise<Submitted>}
      */
-    history(person: {
-        userExternalId: string;
-    } | {
-        subject: string;
-    }): Promise<History>;
-    /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
-    lookUp(hash: string): Promise<Lookup>;
+    sendEvent(event: UserEvent, options?: CallOptions): Promise<Submitted>;
+    /**
+     * Has the node sign any number of events. A refused one does not stop the others. If you await the call, it throws a
+     * NodeError with `results` unless all are stored. If you iterate, you get each one's result in order.
+     *
+     * It reads 10,000 events ahead, and keeps a user's events that are less than two minutes apart in one request, so
+     * that the node can tell them apart. If a whole request fails, the call ends, and the list can be sent again.
+     * @param {Many<UserEvent>} events
+     * @param {CallOptions & {receipts?: boolean, inMinutes?: boolean}} [options] `receipts: false` makes the results much
+     *   smaller; `inMinutes` says that the source has no seconds, so that each whole minute stands for any time in it
+     * @returns {Sequence<ListResult>}
+     */
+    sendEvents(events: Many<UserEvent>, options?: CallOptions & {
+        receipts?: boolean;
+        inMinutes?: boolean;
+    }): Sequence<ListResult>;
+    /**
+     * Returns how many events a user has. The user can see that you asked. With a `timeout`, the node answers shortly
+     * before it, and lists the nodes that it is still waiting for in `unanswered`. The request is only repeated if this
+     * call has the option `retryFor`, because a checkout may be waiting.
+     * @param {Person} person @param {CallOptions} [options] @returns {Promise<import("./api.js").History>}
+     */
+    history(person: Person, options?: CallOptions): Promise<import("./api.js").History>;
+    /**
+     * Returns a code and a URL with which a user links their account. It replaces any earlier code.
+     * @param {import("./api.js").Invitee} person
+     * @param {CallOptions} [options]
+     * @returns {Promise<import("./api.js").Invitation>}
+     */
+    invite(person: import("./api.js").Invitee, options?: CallOptions): Promise<import("./api.js").Invitation>;
+    /**
+     * Reports whether a user has linked an account. A proxy may log the user's ID, which is part of this request's URL.
+     * @param {Person} person @param {CallOptions} [options] @returns {Promise<LinkStatus>}
+     */
+    linkStatus(person: Person, options?: CallOptions): Promise<LinkStatus>;
+    /**
+     * Ends a user's link, if there is one. A proxy may log the user's ID, as with `linkStatus`.
+     * @param {Person} person @param {CallOptions} [options]
+     */
+    unlink(person: Person, options?: CallOptions): Promise<void>;
+    /**
+     * Erases a user's events, or up to 100 claims, permanently. Check `kept`, which counts the public claims that remain.
+     * After a repeat, the other counts leave out what the first attempt has erased.
+     * @param {import("./api.js").ErasureOrder} order
+     * @param {CallOptions} [options]
+     * @returns {Promise<import("./api.js").ErasureStatus>}
+     */
+    erase(order: import("./api.js").ErasureOrder, options?: CallOptions): Promise<import("./api.js").ErasureStatus>;
+    /**
+     * Returns the rows of your organisation's access log, by default the oldest first.
+     * @param {import("./api.js").AccessLogQuery} [query] its `limit` is the size of a page, and all pages are read
+     * @param {CallOptions} [options]
+     * @returns {Sequence<import("./api.js").AuditRow>}
+     */
+    accessLog(query?: import("./api.js").AccessLogQuery, options?: CallOptions): Sequence<import("./api.js").AuditRow>;
+    /**
+     * Submits a claim. Doing so again is harmless.
+     * @param {string} claim @param {CallOptions} [options] @returns {Promise<Submitted>}
+     */
+    submitClaim(claim: string, options?: CallOptions): Promise<Submitted>;
+    /**
+     * Submits any number of claims. A refused one does not stop the others. If you await the call, it throws a NodeError
+     * with `results` unless all are stored. If you iterate, you get each one's result in order.
+     * @param {Many<string>} claims
+     * @param {CallOptions & {receipts?: boolean}} [options] `receipts: false` makes the results much smaller
+     * @returns {Sequence<ListResult>}
+     */
+    submitClaims(claims: Many<string>, options?: CallOptions & {
+        receipts?: boolean;
+    }): Sequence<ListResult>;
+    /**
+     * Lists the assertions about a file.
+     * @param {string} hash @param {CallOptions} [options] @returns {Promise<import("./api.js").Lookup>}
+     */
+    lookUp(hash: string, options?: CallOptions): Promise<import("./api.js").Lookup>;
+    /**
+     * Lists the assertions about any number of files, with one result for each hash, in order. It needs the scope `lookup`.
+     * @param {Many<string>} hashes @param {CallOptions} [options] @returns {Sequence<import("./api.js").LookupEntry>}
+     */
+    lookUpMany(hashes: Many<string>, options?: CallOptions): Sequence<import("./api.js").LookupEntry>;
     /**
      * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
      * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
-     * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
+     * @param {CallOptions} [options]
+     * @returns {Promise<import("./api.js").Changes>}
      */
-    changes(cursor?: string): Promise<{
-        changes: Change[];
-        files?: string[];
-        cursor: string;
-        more: boolean;
-        coverage?: Coverage;
-    }>;
+    changes(cursor?: string, options?: CallOptions): Promise<import("./api.js").Changes>;
     /**
      * Returns an assertion with its proof, for `verifyAssertion`.
-     * @param {string} id
-     * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
+     * @param {string} id @param {CallOptions} [options] @returns {Promise<import("./api.js").ProvenAssertion>}
      */
-    assertion(id: string): Promise<{
-        assertion: Assertion;
-        proof: unknown;
-        coverage?: Coverage;
-    }>;
+    assertion(id: string, options?: CallOptions): Promise<import("./api.js").ProvenAssertion>;
     /**
      * Publishes an assertion at the issuer's home.
      * @param {Signed} signed from `signAssertion`
      * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string, noContentCode?: boolean}}
      *   [metadata] not signed
-     * @returns {Promise<{assertion: Assertion}>}
+     * @param {CallOptions} [options]
+     * @returns {Promise<WrittenAssertion>}
      */
     createAssertion(signed: Signed, metadata?: {
         displayName?: string;
@@ -283,13 +156,12 @@ export declare class Client {
         tags?: string[];
         note?: string;
         noContentCode?: boolean;
-    }): Promise<{
-        assertion: Assertion;
-    }>;
-    /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
-    revokeAssertion(signed: Signed): Promise<{
-        assertion: Assertion;
-    }>;
+    }, options?: CallOptions): Promise<WrittenAssertion>;
+    /**
+     * Revokes an assertion.
+     * @param {Signed} signed from `signRevocation` @param {CallOptions} [options] @returns {Promise<WrittenAssertion>}
+     */
+    revokeAssertion(signed: Signed, options?: CallOptions): Promise<WrittenAssertion>;
     /**
      * Returns a client whose new assertions and private events belong to a run, so that they can be listed and undone
      * together. A run has one kind, and accepts requests only from its maker.
@@ -298,42 +170,30 @@ export declare class Client {
      */
     inRun(id: string, source?: string): Client;
     /**
-     * Lists an issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
-     * @param {string} issuerId
-     * @param {{kind?: Run["kind"], limit?: number, cursor?: string}} [options]
-     * @returns {Promise<{issuerId: string, runs: Run[], nextCursor?: string}>}
+     * Lists your issuer's runs, the latest first. Those of assertions need the scope `write`, and those of events `manage`.
+     * @param {import("./api.js").RunQuery} [query] its `limit` is the size of a page, and all pages are read
+     * @param {CallOptions} [options]
+     * @returns {Sequence<Run>}
      */
-    runs(issuerId: string, options?: {
-        kind?: Run["kind"];
-        limit?: number;
-        cursor?: string;
-    }): Promise<{
-        issuerId: string;
-        runs: Run[];
-        nextCursor?: string;
-    }>;
+    runs(query?: import("./api.js").RunQuery, options?: CallOptions): Sequence<Run>;
     /**
      * Returns a run, with a page of its assertions.
-     * @param {string} issuerId
-     * @param {string} runId
-     * @param {{limit?: number, cursor?: string}} [options]
-     * @returns {Promise<import("../runs.js").RunDetails>}
+     * @param {string} runId @param {CallOptions & {limit?: number, cursor?: string}} [options] @returns {Promise<Run>}
      */
-    run(issuerId: string, runId: string, options?: {
+    run(runId: string, { limit, cursor, ...options }?: CallOptions & {
         limit?: number;
         cursor?: string;
-    }): Promise<import("../runs.js").RunDetails>;
+    }): Promise<Run>;
     /**
      * Undoes a run: it removes its private events, or revokes its assertions permanently. After a failure, another call
      * continues the work. The result counts what this call has removed and revoked, and the assertions that had been
      * replaced, whose successors stay.
-     * @param {string} issuerId
      * @param {string} runId
-     * @param {{key?: import("./signingkey.js").SigningKey, reason?: string}} [options] for the revocations
+     * @param {CallOptions & {key?: SigningKey, reason?: string}} [options] the key and the reason are for the revocations
      * @returns {Promise<Run & {removed: number, revoked: number, replaced: number}>}
      */
-    undoRun(issuerId: string, runId: string, { key, reason }?: {
-        key?: import("./signingkey.js").SigningKey;
+    undoRun(runId: string, { key, reason, ...options }?: CallOptions & {
+        key?: SigningKey;
         reason?: string;
     }): Promise<Run & {
         removed: number;
@@ -341,12 +201,14 @@ export declare class Client {
         replaced: number;
     }>;
     /**
-     * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
+     * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`. The registration
+     * itself is not repeated, because it uses up a challenge.
      * @param {string} issuerId
-     * @param {import("./signingkey.js").SigningKey} key
+     * @param {SigningKey} key
+     * @param {CallOptions} [options]
      * @returns {Promise<{key: {fingerprint: string}}>}
      */
-    registerKey(issuerId: string, key: import("./signingkey.js").SigningKey): Promise<{
+    registerKey(issuerId: string, key: SigningKey, options?: CallOptions): Promise<{
         key: {
             fingerprint: string;
         };
