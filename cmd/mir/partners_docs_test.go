@@ -24,9 +24,10 @@ func TestPartnersPage(t *testing.T) {
 	}
 	dir := t.TempDir()
 	writePrograms(t, string(page), dir, map[string]string{"php": "send.php", "js": "send.mjs"})
+	proctest.LinkPackage(t, dir, filepath.Join("..", ".."))
 	runClusterPage(t, dir, string(page),
 		"API key  in owner.key", "name   _mir-verify.shop.test", "name   _mir-key.shop.test", "shop.test is ready", "API key  in server.key",
-		`"duplicate":false`, `"private":true`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", `200 {"claimId`, "3 events: 2 new, 1 already known", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
+		`"duplicate":false`, `"private":true`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", "already known: claim_", "3 events: 2 new, 1 already known", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
 		"ACCEPT", "secret.txt", "mir.transaction.completed", "API key  in server2.key",
 		"Next: the new key is now signing. The record with", "key.pem", "mir erasure request --domain shop.test", "stopped", "Keep this record",
 	)

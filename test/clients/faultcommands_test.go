@@ -143,6 +143,7 @@ func testManualsPrograms(t *testing.T, s *shop) {
 		os.WriteFile(filepath.Join(dir, "key.pem"), []byte(s.pem(s.key)), 0o600),
 		os.WriteFile(filepath.Join(dir, "photo.jpg"), []byte("a picture"), 0o600),
 	)
+	proctest.LinkPackage(t, dir, filepath.Join("..", ".."))
 	event := []string{"4713", "transaction.completed", "2026-01-16T09:00:00Z", "A-1002"}
 	for _, program := range []struct {
 		page, file, runner string

@@ -2,7 +2,9 @@ package proctest
 
 import (
 	"context"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 
 	"mirnode/internal/testkit/testtier"
@@ -24,4 +26,21 @@ func NodeProgram(t testing.TB) string {
 		t.Fatal(err)
 	}
 	return program
+}
+
+// LinkPackage lets the scripts in a folder import the package for JavaScript by its name, as they can after an
+// installation. root is the top of this repository.
+func LinkPackage(t testing.TB, dir, root string) {
+	t.Helper()
+	root, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	modules := filepath.Join(dir, "node_modules")
+	if err := os.MkdirAll(modules, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink(root, filepath.Join(modules, "mirnode")); err != nil {
+		t.Fatal(err)
+	}
 }
