@@ -81,7 +81,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await look(page, "portal-undone");
   await choose(page, "Choose a CSV", list);
   await see(page.locator("#preview"), "orders.csv");
-  assert.equal(await page.getByLabel(/^Time zone/).inputValue(), "", "the zone of the next list");
+  assert.equal(await page.getByLabel(/^Time zone/).inputValue(), "Europe/Berlin", "the zone of another export");
   await pick(page, "Event type column", "All rows: transaction.co");
   await pick(page, /^Time zone/, "Europe/Ber");
   await push(page, "Send the list");
