@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"fmt"
+	"net/http/httptest"
 	"net/url"
 	"slices"
 	"strings"
@@ -80,6 +81,22 @@ func TestAHomeRenewsTheLinksWhoseKeyItHolds(t *testing.T) {
 	s.counts(s.boots, 1, "lapsed")
 	expect(t, s.books.send(t, "GET", "/links/status?subject="+status.Subject, ""), 200, "Nothing is shared")
 	expect(t, s.books.post(t, "/resolve", encoded(client.Person{Subject: status.Subject})), 200, `"cause":"lapsed"`)
+}
+
+func TestAShopSaysHowLongItWaits(t *testing.T) {
+	s := newHighStreet(t)
+	for _, shop := range []*seller{s.boots, s.books} {
+		s.sell(shop, "transaction.completed", 1, spring)
+		s.share(s.anna, shop, "4711", false)
+	}
+	ask := func(wait string) *httptest.ResponseRecorder {
+		return s.boots.f.get(t, "/history?userExternalId=4711", "x-api-key", s.boots.apiKey, "Mir-Wait", wait)
+	}
+	answered(t, "no time at all", ask("0"), 200, `"domain":"boots.example"`)
+	answered(t, "any time", ask("9007199254740991"), 200, `"events":2`)
+	for _, wrong := range []string{"-1", "0.5", "200ms"} {
+		answered(t, wrong, ask(wrong), 400, "milliseconds")
+	}
 }
 
 func TestASummaryHasOnlyBandsAndYears(t *testing.T) {

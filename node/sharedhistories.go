@@ -61,7 +61,9 @@ func (p *parts) openHistories(context.Context) (view.Part, error) {
 		return nil
 	}}
 	if p.accounts != nil {
-		part.Jobs = []view.Job{exchange.Notifier(p.feed, &p.histories.linksChanged), exchange.Follower()}
+		part.Jobs = []view.Job{
+			exchange.Notifier(p.feed, &p.histories.linksChanged), exchange.Follower(), exchange.SilenceChecker(),
+		}
 	}
 	return part, nil
 }

@@ -3,11 +3,13 @@ package historyapi
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/gin-gonic/gin"
 
@@ -67,6 +69,20 @@ func takeUser(to *string) func(strictjson.Value, string) error {
 	}
 }
 
+// readDue returns the time by which the sender needs its history, or zero if it has named none.
+func readDue(c *gin.Context) (time.Time, error) {
+	text := c.GetHeader(client.WaitHeader)
+	if text == "" {
+		return time.Time{}, nil
+	}
+	milliseconds, err := strconv.ParseUint(text, 10, 32) // a larger number becomes the largest
+	if errors.Is(err, strconv.ErrSyntax) {
+		return time.Time{}, wire.BadRequest("write it like Mir-Wait: 200",
+			"the header Mir-Wait is not a whole number of milliseconds")
+	}
+	return time.Now().Add(time.Duration(milliseconds) * time.Millisecond), nil
+}
+
 // askedAbout returns the partner that sends a request, and whom it asks about.
 func (a *API) askedAbout(c *gin.Context) (caller hosted.Caller, p client.Person, err error) {
 	if caller, err = a.Auth.CallerFor(c, hosted.ScopeHistory); err != nil {
@@ -94,9 +110,13 @@ type telling interface {
 
 // tellHistory answers with a person's history.
 func (a *API) tellHistory(c *gin.Context, caller *hosted.Caller, person client.Person, how telling) error {
+	due, err := readDue(c)
+	if err != nil {
+		return err
+	}
 	plan := a.Limit.NewPlan(c.Writer.Header(), caller, hosted.UseHistory)
 	covered := a.Coverage.Now()
-	h, err := a.Histories.Ask(c.Request.Context(), caller, person, plan, how)
+	h, err := a.Histories.Ask(c.Request.Context(), caller, person, due, plan, how)
 	if err != nil {
 		return err
 	}

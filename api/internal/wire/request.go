@@ -18,7 +18,7 @@ func Reads(method string) bool {
 var (
 	allowHeaders = []string{
 		"Accept, Cache-Control, Content-Type, Idempotency-Key, If-None-Match, Last-Event-ID, Mir-Precision, " +
-			"Mir-Run, Mir-Run-Source, X-Api-Key",
+			"Mir-Run, Mir-Run-Source, Mir-Wait, Traceparent, X-Api-Key, X-Request-Id",
 	}
 	maxAge = []string{"86400"}
 )

@@ -2,6 +2,7 @@ package partner
 
 import (
 	"context"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
@@ -31,9 +32,10 @@ type Access interface {
 }
 
 // Ask returns a person's history, once the person can see that it was asked for: the row is on disk
-// before the history leaves. Only a history that is told counts against the plan.
+// before the history leaves. Only a history that is told counts against the plan. Unless due is
+// zero, the history leaves out the parts that other nodes have not sent by then.
 func (h *Histories) Ask(
-	ctx context.Context, caller *hosted.Caller, p client.Person, plan intake.Plan, access Access,
+	ctx context.Context, caller *hosted.Caller, p client.Person, due time.Time, plan intake.Plan, access Access,
 ) (*client.History, error) {
 	subjects, err := h.Events.subjectsOf(ctx, caller, p)
 	if err != nil {
@@ -46,7 +48,7 @@ func (h *Histories) Ask(
 	if _, err := plan.Charge(1); err != nil {
 		return nil, err
 	}
-	summary, err := h.tell(ctx, caller, sharing.Person{Subjects: subjects, Derived: p.User != ""}, access)
+	summary, err := h.tell(ctx, caller, sharing.Person{Subjects: subjects, Derived: p.User != ""}, due, access)
 	if err != nil {
 		plan.Refund(1)
 		return nil, err
@@ -56,7 +58,7 @@ func (h *Histories) Ask(
 
 // tell returns a history after writing its row.
 func (h *Histories) tell(
-	ctx context.Context, caller *hosted.Caller, person sharing.Person, access Access,
+	ctx context.Context, caller *hosted.Caller, person sharing.Person, due time.Time, access Access,
 ) (*client.History, error) {
 	switch {
 	case h.Audit == nil:
@@ -66,7 +68,7 @@ func (h *Histories) tell(
 	case h.Audit.Fault() != nil:
 		return nil, audit.ErrNotWritten
 	}
-	summary, loggedAt, err := h.Sharing.History(ctx, caller, person)
+	summary, loggedAt, err := h.Sharing.History(ctx, caller, person, due)
 	if err != nil {
 		return nil, err
 	}

@@ -40,6 +40,9 @@ const (
 	actionEnd     = "end"
 )
 
+// partsOfHistory are the actions for which a history waits. They are not sent to a silent node.
+var partsOfHistory = []string{actionHistory, actionCounts, actionFollow}
+
 // request has the members of all actions.
 type request struct {
 	peercall.Header
@@ -56,6 +59,8 @@ type request struct {
 	Domain   string `json:"domain,omitempty"`
 	Subject  string `json:"subject,omitempty"`
 	Ticket   string `json:"ticket,omitempty"`
+	// Wait is how many milliseconds the person's node may wait for counts, or 0 for its own limit.
+	Wait int64 `json:"wait,omitzero"`
 }
 
 // The states of the link or code that a request names.
@@ -101,7 +106,7 @@ func (e *Exchange) channel() peercall.Channel {
 
 // call sends a request to a peer, within the bounds of its action.
 func (e *Exchange) call(ctx context.Context, to string, r request) (answer, error) {
-	if e.Queries == nil {
+	if e.Queries == nil || (slices.Contains(partsOfHistory, r.Action) && e.silent.has(to)) {
 		return answer{}, CauseSilent
 	}
 	channel := e.channel()
@@ -113,7 +118,9 @@ func (e *Exchange) call(ctx context.Context, to string, r request) (answer, erro
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	var a answer
+	began := time.Now()
 	err := contain.Call(e.Queries.Logger, func() error { return channel.Call(ctx, route, to, &r, &a, limit) })
+	e.silent.note(ctx, to, time.Since(began), err)
 	if err != nil {
 		return answer{}, err
 	}

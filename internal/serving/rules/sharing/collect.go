@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/trust/peercall"
@@ -22,8 +23,11 @@ type part struct {
 
 // collect gets the parts that a person shares with the shop of the link own. Each link has its own
 // request, so that no message names two of them. A subject that was linked twice is passed on once.
-func (e *Exchange) collect(ctx context.Context, q question, own *accounts.Subject, others []accounts.Subject) []part {
-	ctx, cancel := context.WithTimeout(ctx, callTime)
+// wait is how long the asker can wait, or 0 if it has not said so.
+func (e *Exchange) collect(
+	ctx context.Context, q question, own *accounts.Subject, others []accounts.Subject, wait time.Duration,
+) []part {
+	ctx, cancel := collectingContext(ctx, wait)
 	defer cancel()
 	var parts []part
 	for _, link := range others {
@@ -33,7 +37,7 @@ func (e *Exchange) collect(ctx context.Context, q question, own *accounts.Subjec
 	}
 	inParallel(len(parts), func(i int) {
 		p := &parts[i]
-		p.err = e.fetch(ctx, q, p, own.Summary || p.link.Summary)
+		p.err = orLate(ctx, e.fetch(ctx, q, p, own.Summary || p.link.Summary))
 	})
 
 	var distinct []part

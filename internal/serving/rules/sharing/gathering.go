@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/base/contain"
@@ -17,7 +18,8 @@ import (
 // gathering has the parts of one history, at the node that adds them up.
 type gathering struct {
 	*Exchange
-	domain      string // the present one of the shop that asks
+	domain      string    // the present one of the shop that asks
+	due         time.Time // when that shop needs the answer; zero if it has not said so
 	question    question
 	own, shared []*shopCounts
 	sameAccount int
@@ -34,13 +36,13 @@ func (g *gathering) gather(ctx context.Context, own []*accounts.Subject, links [
 		}
 		return g.addOwn(ctx, own)
 	}
-	brief, cancel := context.WithTimeout(ctx, historyTime)
+	brief, cancel := gatheringContext(ctx, g.due)
 	defer cancel()
 	link, others := &links[0], links[1:]
 	g.question = question{Nonce: rand.Text(), Asker: g.Queries.Node, Node: cmp.Or(link.Node, g.Queries.Node)}
 	if err := g.Activate(brief, link); err != nil {
 		if mayShare := len(others) > 0 || link.Node != ""; mayShare {
-			g.miss(gap{g.Queries.Node, link.Domain, causeOf(err)})
+			g.miss(gap{g.Queries.Node, link.Domain, causeOf(orLate(brief, err))})
 		}
 		return g.addOwn(ctx, own)
 	}
@@ -77,7 +79,7 @@ func (g *gathering) addOwn(ctx context.Context, subjects []*accounts.Subject) er
 func (g *gathering) addShared(ctx context.Context, own *accounts.Subject, others []accounts.Subject) error {
 	g.sameAccount = sameAccount(own, others)
 	var statements []peercall.Statement
-	for _, p := range g.collect(ctx, g.question, own, others) {
+	for _, p := range g.collect(ctx, g.question, own, others, waitForHomes(ctx)) {
 		switch {
 		case p.err != nil:
 			g.miss(p.gap(g.question))
@@ -85,7 +87,8 @@ func (g *gathering) addShared(ctx context.Context, own *accounts.Subject, others
 			statements = append(statements, *p.statement)
 		default:
 			g.shared = append(g.shared, p.counts)
-			if err := g.addBlocksOf(ctx, &p.link); err != nil {
+			// The end of the waiting must not fail the whole history.
+			if err := g.addBlocksOf(context.WithoutCancel(ctx), &p.link); err != nil {
 				return err
 			}
 		}
@@ -98,6 +101,7 @@ func (g *gathering) addShared(ctx context.Context, own *accounts.Subject, others
 func (g *gathering) askPersonsNode(ctx context.Context, own *accounts.Subject) {
 	a, err := g.ask(ctx, own.Node, own, request{
 		Action: actionHistory, Link: own.Signed, Question: g.question.Nonce, Ticket: g.ticket(own, g.own[0].total()),
+		Wait: waitForHomes(ctx).Milliseconds(),
 	})
 	if len(a.Counts)+max(len(a.Missing), len(a.Gaps)) > accounts.MaxSubjects {
 		err = CauseInvalid
@@ -140,7 +144,8 @@ func (g *gathering) addStatements(ctx context.Context, own *accounts.Subject, st
 	failures := make([]error, len(statements))
 	inParallel(len(checked), func(i int) {
 		checked[i], failures[i] = contain.Value(g.Queries.Logger, func() (*shopCounts, error) {
-			return g.checkCounts(ctx, g.question, statements[i])
+			c, err := g.checkCounts(ctx, g.question, statements[i])
+			return c, orLate(ctx, err)
 		})
 	})
 	counted := map[string]bool{g.Queries.Node + " " + g.tag(g.question, own): true}

@@ -3,6 +3,7 @@ package sharing
 import (
 	"context"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/serving/services/accounts"
@@ -23,10 +24,11 @@ type Person struct {
 // History answers a shop's question. The shop's own customer has the shop's events and those that the
 // customer shares. Any other subject has its public claims.
 //
-// It waits at most four seconds for other nodes, and then lists them as unanswered. loggedAt is the
-// person's node if that is another node and has logged the question.
+// It waits at most four seconds for other nodes, and then lists them as unanswered. Unless due is zero, it
+// also stops waiting shortly before that time. loggedAt is the person's node if that is another node and
+// has logged the question.
 func (e *Exchange) History(
-	ctx context.Context, caller *hosted.Caller, p Person,
+	ctx context.Context, caller *hosted.Caller, p Person, due time.Time,
 ) (_ *client.History, loggedAt string, err error) {
 	subject := p.Subjects[0].Hash
 	links, err := e.LinksOf(ctx, caller, p.Subjects)
@@ -43,7 +45,7 @@ func (e *Exchange) History(
 			return h, "", err
 		}
 	}
-	g := &gathering{Exchange: e, domain: caller.Domain}
+	g := &gathering{Exchange: e, domain: caller.Domain, due: due}
 	own := make([]*accounts.Subject, len(p.Subjects))
 	for i, s := range p.Subjects {
 		own[i] = &accounts.Subject{Issuer: caller.Issuer, Domain: s.Domain, Subject: s.Hash}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/budget"
@@ -192,7 +193,8 @@ func (e *Exchange) answerHistory(ctx context.Context, r *request) (answer, error
 	}
 	q := question{Nonce: r.Question, Asker: r.From, Node: e.Queries.Node}
 	collected := answer{State: stateOK, SameAccount: sameAccount(own, links[1:])}
-	parts := e.collect(ctx, q, own, links[1:])
+	wait := time.Duration(min(max(r.Wait, 0), callTime.Milliseconds())) * time.Millisecond
+	parts := e.collect(ctx, q, own, links[1:], wait)
 	for _, p := range parts {
 		if p.err == nil {
 			collected.Counts = append(collected.Counts, *p.statement)

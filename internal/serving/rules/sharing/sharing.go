@@ -11,7 +11,10 @@
 // home checks them, and adds them up (collect.go, gathering.go and total.go). A home rounds its counts
 // before it signs them (summary.go), and a part that cannot be counted has a cause (causes.go).
 //
-// Nothing is cached, and both ends of a link check it at every use, so a link stops counting as soon
+// A history waits no longer than its shop allows (deadline.go), and not at all for a node that has just
+// been silent (silence.go).
+//
+// No counts are cached, and both ends of a link check it at every use, so a link stops counting as soon
 // as either end has dropped it, and for as long as either end blocks its shop. The notice that follows a
 // link's end only tidies up the other node (notices.go).
 //
@@ -58,4 +61,5 @@ type Exchange struct {
 	Lost func(issuer string) bool
 
 	linkedShops sync.Map // has the issuers that accounts here have linked; see [Exchange.Follower]
+	silent      silences
 }
