@@ -133,6 +133,7 @@ var benchmarks = []struct {
 	{"directory", benchDirectory},
 	{"spread", benchSpread},
 	{"sharing", benchSharing},
+	{"checkout", benchCheckout},
 	{"catchup", benchCatchUp},
 	{"mirror", benchMirror},
 	{"mirror-history", benchMirrorHistory},
