@@ -106,6 +106,26 @@ func TestSetupTakesAShopToItsFirstEvent(t *testing.T) {
 	})
 }
 
+func TestSetupNamesTheMistakeInTheKeysRecord(t *testing.T) {
+	atShop(t, func(t *testing.T, d *desk) {
+		records := slices.Collect(strings.Lines(d.must(firstSetup)))
+		d.publish(records[0])
+		key := records[1]
+		for _, c := range []struct{ record, want string }{
+			{strings.Replace(key, "shop.test.", "shop.test.shop.test.", 1), "there is a key at _mir-key.shop.test.shop.test"},
+			{strings.Replace(key, "mir-key=", "", 1), "does not start with exactly mir-key="},
+			{strings.ToLower(key), "it has lost its capitals"},
+		} {
+			d.publish(strings.Replace(c.record, " in txt ", " IN TXT ", 1))
+			if got := d.expect(noTrouble, repeatedSetup, cli.ExitRejected, c.want); strings.Contains(got.messages, "few minutes") {
+				t.Errorf("%v\nwant no advice to wait", got)
+			}
+		}
+		d.publish(key)
+		d.expect(noTrouble, repeatedSetup, 0, "is ready")
+	})
+}
+
 func TestSetupCanBeRepeatedAfterAnyFailure(t *testing.T) {
 	atShop(t, func(t *testing.T, d *desk) {
 		for _, route := range []string{"/domain", "/events/key", "/api-keys"} {

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	domainkeys "mirnode/cmd/mir/internal/domain"
 	"mirnode/cmd/mir/internal/keyfile"
 )
 
@@ -327,7 +329,10 @@ func (s *shopSetup) noteMissing() {
 func (s *shopSetup) whatIsMissing() (missing, advice string) {
 	const wait = "a new record can take a few minutes to appear"
 	isUnknown := func(k client.EventKey) bool { return k.State == "unknown" }
+	mistakes := s.keyMistakes()
 	switch {
+	case len(mistakes) > 0:
+		return strings.Join(mistakes, "; "), "correct the record, so that it has exactly the name and the value above"
 	case s.verified && slices.ContainsFunc(s.keys.Keys, isUnknown):
 		return "its keys cannot be looked up now", "`mir domain check " + s.domain + "` shows why"
 	case s.verified:
@@ -336,4 +341,12 @@ func (s *shopSetup) whatIsMissing() (missing, advice string) {
 		return "the node has not found the record " + cli.Printable(s.task.Name), wait
 	}
 	return cli.Printable(s.check.Detail), cli.Printable(cmp.Or(cli.InCommands(s.check.Hint), wait))
+}
+
+// keyMistakes says what is wrong with the record of the newest key, once that record is all that is missing.
+func (s *shopSetup) keyMistakes() []string {
+	if !s.verified || len(s.keys.Keys) == 0 {
+		return nil
+	}
+	return domainkeys.RecordMistakes(s.cmd, s.domain, s.keys.Keys[len(s.keys.Keys)-1].Value)
 }
