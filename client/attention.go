@@ -16,8 +16,8 @@ const (
 // FeedEventsLost is the type of the alert that a restore may have lost the issuer's private events.
 const FeedEventsLost = "events.lost"
 
-// FeedEventsWaiting is the type of the alert that events are refused until the issuer has imported its
-// subject secret, or asked for a new one.
+// FeedEventsWaiting is the type of the alert that events are refused until the issuer has chosen its
+// subject secret. If the alert has a Fingerprint, they are refused until that key is published again.
 const FeedEventsWaiting = "events.waiting"
 
 // The kinds of an [AttentionItem]. Later versions may add more.
@@ -29,6 +29,7 @@ const (
 	AttentionDomainLost    = "domain-lost"    // the issuer is no longer verified by its domain
 	AttentionDomainFailing = "domain-failing" // the domain's name servers do not answer
 	AttentionLostEvents    = "lost-events"    // a restore may have lost private events; send them again
+	AttentionEventKey      = "event-key"      // events are refused, because the domain no longer publishes their key
 	AttentionUnknownKey    = "unknown-key"    // the domain publishes a key that nobody has acknowledged
 	AttentionUnanchoredKey = "unanchored-key" // a key in use is not anchored; Since is its last use
 	AttentionNewKey        = "new-key"        // the issuer has a further signing key

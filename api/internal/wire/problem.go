@@ -30,6 +30,8 @@ type Problem struct {
 	withheld   *client.Withheld
 	confirm    bool  // the request succeeds once the person has confirmed the session
 	Cause      error // for the handlers; not answered
+	// Foreign marks a 503 whose cause lies with the sender or with a domain, and not with this node.
+	Foreign bool
 }
 
 func (p *Problem) Error() string { return p.Message }
@@ -73,6 +75,24 @@ type confirmKey struct{}
 // AskedToConfirm reports whether a request was answered by asking the person to confirm the session.
 func AskedToConfirm(c *gin.Context) bool { return c.GetBool(confirmKey{}) }
 
+type foreignKey struct{}
+
+// HasFailed reports whether a request has got a 5xx for which this node is responsible. It is not if the
+// cause is [Problem.Foreign], or if the client has left first. A probe only reports a state.
+func HasFailed(c *gin.Context) bool {
+	if c.Writer.Status() < http.StatusInternalServerError || c.FullPath() == "/readyz" {
+		return false
+	}
+	return !c.GetBool(foreignKey{}) && c.Request.Context().Err() == nil
+}
+
+// noteCause lets [HasFailed] know the cause of a request's answer.
+func (p *Problem) noteCause(c *gin.Context) {
+	if p.Foreign {
+		c.Set(foreignKey{}, true)
+	}
+}
+
 // Fail answers with an error and ends the chain of handlers.
 func (srv *Server) Fail(c *gin.Context, err error) {
 	p := srv.ProblemOf(c.Request.Context(), RequestID(c), err)
@@ -80,6 +100,7 @@ func (srv *Server) Fail(c *gin.Context, err error) {
 	if c.Writer.Written() {
 		return // the answer has begun
 	}
+	p.noteCause(c)
 	if p.confirm {
 		c.Set(confirmKey{}, true)
 	}

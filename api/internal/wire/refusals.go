@@ -21,6 +21,7 @@ var refusalStatuses = map[refusal.Kind]int{
 	refusal.Unprocessable:   http.StatusUnprocessableEntity,
 	refusal.TooMany:         http.StatusTooManyRequests,
 	refusal.Unavailable:     http.StatusServiceUnavailable,
+	refusal.Waiting:         http.StatusServiceUnavailable,
 }
 
 // RefusalOf returns the answer to an error with which a service or a rule decided against a
@@ -32,6 +33,6 @@ func RefusalOf(err error) *Problem {
 	}
 	return &Problem{
 		Status: refusalStatuses[e.Kind], Code: protocol.Code(e.Code), Message: e.Message, Hint: e.Hint,
-		RetryAfter: e.RetryAfter, confirm: e.Kind == refusal.Unconfirmed,
+		RetryAfter: e.RetryAfter, confirm: e.Kind == refusal.Unconfirmed, Foreign: e.Kind == refusal.Waiting,
 	}
 }

@@ -20,7 +20,7 @@ func TestEveryKindOfRefusalHasItsStatus(t *testing.T) {
 	for kind, want := range map[refusal.Kind]int{
 		refusal.Invalid: 400, refusal.Unauthenticated: 401, refusal.PaymentRequired: 402, refusal.Forbidden: 403,
 		refusal.Unconfirmed: 403, refusal.NotFound: 404, refusal.NotHeld: 421, refusal.Unprocessable: 422,
-		refusal.TooMany: 429, refusal.Unavailable: 503,
+		refusal.TooMany: 429, refusal.Unavailable: 503, refusal.Waiting: 503,
 	} {
 		if got := answerTo(t, refusal.New(kind, "", "no")).Status; got != want {
 			t.Errorf("the kind %d got the status %d, want %d", kind, got, want)

@@ -206,7 +206,7 @@ func (v *View) AttentionLink(item client.AttentionItem) string {
 		return "/manual/guides/work-as-a-team#if-you-run-out-of-keys"
 	case client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionUnanchoredKey:
 		return v.Link("keys")
-	case client.AttentionLostEvents:
+	case client.AttentionLostEvents, client.AttentionEventKey:
 		return v.Link("events")
 	case client.AttentionWebhook:
 		return v.Link("webhooks")

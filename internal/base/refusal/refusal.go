@@ -28,6 +28,7 @@ const (
 	PaymentRequired // the operator requires a plan
 	Unconfirmed     // the action needs a fresh confirmation of who is logged in
 	Conflict        // what the request names is not in a state that allows it
+	Waiting         // like Unavailable, but the sender's own side has to act first, and the node is well
 )
 
 // Error is a decision against a request.
@@ -36,7 +37,7 @@ type Error struct {
 	Code       string        // the protocol's error code, or "" if it has none
 	Message    string        // what is wrong
 	Hint       string        // what to do about it
-	RetryAfter time.Duration // set for Unavailable and TooMany only
+	RetryAfter time.Duration // set for Unavailable, Waiting and TooMany only
 }
 
 // Error returns the message without the hint.

@@ -107,6 +107,9 @@ func describeItem(cmd *cobra.Command, item *client.AttentionItem) string {
 			task = "repeat your recent erasures and undos, and " + task
 		}
 		return "the node was restored: " + task + ", then run " + suggested("mir watch dismiss lost-events")
+	case client.AttentionEventKey:
+		return "events are refused until " + item.Domain + " publishes their key again: run " +
+			suggested("mir issuer events show")
 	case client.AttentionWebhook:
 		return item.Webhook + ": " + item.Error
 	}

@@ -165,6 +165,9 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = "the node was restored, so send your private events again"
 	case client.FeedEventsWaiting:
 		text = "the events of " + d.Domain + " are refused until you choose its subject secret"
+		if d.Fingerprint != "" {
+			text = "the events of " + d.Domain + " are refused until it publishes the key " + d.Fingerprint + " again"
+		}
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
 	case client.FeedWebhookFailing, client.FeedWebhookDisabled:

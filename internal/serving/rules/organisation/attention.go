@@ -16,7 +16,7 @@ import (
 var attentionOrder = []string{
 	client.AttentionFormerKey, client.AttentionPublishedKey,
 	client.AttentionLostKey, client.AttentionReportedDate, client.AttentionUnknownKey,
-	client.AttentionBarred, client.AttentionDomainLost, client.AttentionDomainFailing,
+	client.AttentionBarred, client.AttentionDomainLost, client.AttentionDomainFailing, client.AttentionEventKey,
 	client.AttentionUnanchoredKey, client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionWebhook,
 	client.AttentionLostEvents, client.AttentionBeforeDomain, client.AttentionKeyLimit,
 	client.AttentionConflict, client.AttentionNamesake,
@@ -62,6 +62,13 @@ func (r *Rules) Attention(ctx context.Context, a *Actor) (client.Attention, erro
 	answer.Items = a.reviewKeyItems(answer.Items, keys, notes, anchors)
 	answer.Items = append(answer.Items, keyItems(keys, anchors)...)
 	answer.Items = append(answer.Items, wayOutItems(keys, notes, state.Domain)...)
+	if r.Events != nil && state.Left() == nil {
+		if key, found := r.Events.VanishedKey(a.Issuer, state.Domain); found {
+			answer.Items = append(answer.Items, client.AttentionItem{
+				Kind: client.AttentionEventKey, Since: key.Vanished, Domain: state.Domain,
+			})
+		}
+	}
 	for _, bar := range bars {
 		answer.Items = append(answer.Items, client.AttentionItem{
 			Kind: client.AttentionBarred, Since: bar.Since, Domain: bar.Domain,

@@ -25,6 +25,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/feed"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/services/issuers"
@@ -77,6 +78,7 @@ type Rules struct {
 	Assertions Assertions
 	Lists      Lists // nil for a node that keeps no assertions
 	Feed       *feed.Feed
+	Events     *events.Service // nil for a node that signs no events
 
 	// deciding is held while a request for a key is approved or cancelled, and during a way out, so
 	// that a key whose holder is being locked out cannot slip into the issuer's record.

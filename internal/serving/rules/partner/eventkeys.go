@@ -223,7 +223,7 @@ func (e *Events) explainSilence(err error, issuer, domain string) error {
 		return err
 	}
 	return &refusal.Error{
-		Kind: refusal.Unavailable, RetryAfter: max(time.Second, silence.RetryAfter),
+		Kind: refusal.Waiting, RetryAfter: max(time.Second, silence.RetryAfter),
 		Message: "nothing was signed: the node has not found the key that signs the events of " + domain,
 		Hint:    publishRecord(&keys[0]) + ifPublished(domain, true),
 	}

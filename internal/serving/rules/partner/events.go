@@ -56,6 +56,8 @@ type Events struct {
 	KeyStatus    *keystatus.Index
 	// Waiting alerts an issuer that its events wait for its subject secret. It may be nil.
 	Waiting func(issuer, domain string)
+	// KeyVanished alerts an issuer that its events wait for the record of a key. It may be nil.
+	KeyVanished func(issuer, domain string, key events.Key)
 
 	users locks // of the subjects whose events are being sent or erased
 }

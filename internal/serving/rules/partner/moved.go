@@ -22,7 +22,7 @@ func (e *Events) refuseMoved(ctx context.Context, issuer string, kind refusal.Ki
 		Kind: kind, Message: fmt.Sprintf("%s: the issuer has moved to %s", happened, present.Home),
 		Hint: fmt.Sprintf("repeat this at %s, with an API key of %s", present.Home, present.ID),
 	}
-	if kind == refusal.Unavailable {
+	if kind == refusal.Waiting {
 		refused.RetryAfter = personWait
 	}
 	return refused

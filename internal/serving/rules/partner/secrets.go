@@ -48,7 +48,7 @@ func (e *Events) awaitSecret(err error, issuer, domain string) error {
 		e.Waiting(issuer, domain)
 	}
 	return &refusal.Error{
-		Kind: refusal.Unavailable, RetryAfter: personWait,
+		Kind: refusal.Waiting, RetryAfter: personWait,
 		Message: "nothing was signed: " + err.Error(), Hint: events.SecretHint(issuer),
 	}
 }

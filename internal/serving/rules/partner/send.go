@@ -9,7 +9,6 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/eventtraits"
 	"mirnode/internal/serving/rules/intake"
-	"mirnode/internal/serving/rules/runs"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/trust/keyhistory"
@@ -31,7 +30,7 @@ type Sender struct {
 // call of its own so that a request can be refused before its events are read.
 func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, plan intake.Plan) (*Sender, error) {
 	// The refusal is temporary, so that a server's outbox keeps its events until it knows the new home.
-	if err := e.refuseMoved(ctx, issuer, refusal.Unavailable, "nothing was signed"); err != nil {
+	if err := e.refuseMoved(ctx, issuer, refusal.Waiting, "nothing was signed"); err != nil {
 		return nil, err
 	}
 	domain, err := e.DomainFor(ctx, issuer, hosted.ActionSendEvents)
@@ -43,7 +42,7 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 	}
 	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(client))
 	if err != nil {
-		return nil, e.awaitSecret(e.explainSilence(err, issuer, domain), issuer, domain)
+		return nil, e.explainChoice(err, issuer, domain)
 	}
 	if e.KeyStatus.Revoked(domain, signer.Keys[key].Fingerprint) {
 		return nil, refusal.New(refusal.Forbidden, replaceRevoked(issuer),
@@ -108,9 +107,7 @@ func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 		row.item.Claim, row.item.Err = s.signer.Sign(row.user.subjects[0].Hash, row.claimType, row.at, traits, s.key)
 	}
 	s.accept(ctx, r, items)
-	for i := range items {
-		items[i].Err = runs.Explain(s.signer.Explain(items[i].Err, s.key))
-	}
+	s.explain(ctx, items)
 	return items, nil
 }
 

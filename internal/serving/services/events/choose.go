@@ -1,13 +1,14 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
-
-	"mirnode/internal/base/refusal"
-	"mirnode/protocol"
 )
+
+// ErrNotPublished means that a domain publishes none of the keys that could sign its events.
+var ErrNotPublished = errors.New("the domain does not publish the key that signs its events")
 
 // Publishes reports whether a domain publishes the key with a fingerprint. The error is set if that
 // cannot be found out now.
@@ -15,16 +16,16 @@ type Publishes func(ctx context.Context, domain, fingerprint string) (bool, erro
 
 // Choose returns what signs for a domain of an issuer, and the place in its Keys of the key to sign
 // with: the newest one that the domain publishes. The first successful call makes the subject
-// secret final. Errors are those of [Service.Signer] and [Service.Use], a refusal with the code
-// KEY_NOT_FOUND if the domain publishes none of the keys, and that of publishes if none of them can be
-// looked up.
+// secret final. Errors are those of [Service.Signer] and [Service.Use], [ErrNotPublished] if the domain
+// publishes none of the keys, and that of publishes if one of them cannot be looked up and no other is
+// found.
 func (s *Service) Choose(
 	ctx context.Context, issuer, domain string, publishes Publishes,
 ) (signer *Signer, key int, err error) {
 	if signer, err = s.Signer(issuer, domain); err != nil {
 		return nil, 0, err
 	}
-	if signer.Used && len(signer.Keys) == 1 {
+	if signer.Used && len(signer.Keys) == 1 && !signer.Keys[0].Seen.IsZero() {
 		return signer, 0, nil // verifying the claim will show whether the key is still published
 	}
 	published := make(map[string]bool)
@@ -40,10 +41,10 @@ func (s *Service) Choose(
 			return s.adopt(ctx, place{issuer, domain}, candidate, !signer.Used, published)
 		}
 	}
-	if len(published) == 0 && silence != nil {
+	if silence != nil {
 		return nil, 0, silence
 	}
-	return nil, 0, signer.notPublished(len(signer.Keys) - 1)
+	return nil, 0, cmp.Or(s.Noted(ctx, issuer, domain, published), ErrNotPublished)
 }
 
 // adopt records that a key is published and about to sign, and returns the signer as it is then.
@@ -65,7 +66,7 @@ func (s *Service) adopt(
 	}
 	key = slices.IndexFunc(signer.Keys, func(k Key) bool { return k.Fingerprint == chosen.Fingerprint })
 	if key < 0 { // another request has replaced the key meanwhile
-		return nil, 0, signer.notPublished(len(signer.Keys) - 1)
+		return nil, 0, ErrNotPublished
 	}
 	return signer, key, nil
 }
@@ -86,28 +87,16 @@ func (s *Service) Check(
 	return published, silent, s.Noted(ctx, issuer, domain, published)
 }
 
-// Explain rewords the rejection of a claim that was signed with the key at that place in Keys, for a
-// partner who sent an event and never saw the claim. It returns other errors, and nil, unchanged.
-func (s *Signer) Explain(err error, key int) error {
-	rejection, rejected := errors.AsType[*protocol.Error](err)
-	switch {
-	case rejected && rejection.Code == protocol.KeyNotFound:
-		return s.notPublished(key)
-	case rejected && rejection.Code == protocol.ClaimExpired:
-		return &protocol.Error{
-			Code: rejection.Code, Message: "occurredAt is in the future",
-			Hint: "Z stands for UTC: write a local time with its own offset, as in 2026-12-18T16:30:00+01:00. " +
-				"If the offset is right, check the clock of your server",
+// VanishedKey returns the newest key of a domain that has been published and is now missing, as far as
+// the node has noticed. It finds none while another key can sign instead.
+func (s *Service) VanishedKey(issuer, domain string) (vanished Key, found bool) {
+	for _, key := range s.Keys(issuer, domain) {
+		if !key.Seen.IsZero() {
+			return Key{}, false
+		}
+		if !key.Vanished.IsZero() {
+			vanished, found = key, true
 		}
 	}
-	return err
-}
-
-func (s *Signer) notPublished(key int) error {
-	return &refusal.Error{
-		Kind: refusal.Forbidden, Code: string(protocol.KeyNotFound),
-		Message: "nothing was signed: " + s.Domain + " does not publish the key that signs its events",
-		Hint: "publish the TXT record " + s.Keys[key].Name + " with the value " + s.Keys[key].Value +
-			"; a new record can take a few minutes to appear",
-	}
+	return vanished, found
 }

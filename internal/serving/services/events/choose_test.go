@@ -8,7 +8,6 @@ import (
 
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/services/events"
-	"mirnode/protocol"
 )
 
 // TestChooseFollowsWhatTheDomainPublishes takes a domain through its first key and a rotation.
@@ -47,8 +46,7 @@ func TestChooseFollowsWhatTheDomainPublishes(t *testing.T) {
 		t.Errorf("while the domain is silent: %v", err)
 	}
 	published[old] = false
-	_, err = choose()
-	if refused, ok := errors.AsType[*refusal.Error](err); !ok || refused.Code != string(protocol.KeyNotFound) {
+	if _, err = choose(); !errors.Is(err, events.ErrNotPublished) {
 		t.Errorf("before the key is published: %v", err)
 	}
 	published[old] = true
@@ -63,6 +61,19 @@ func TestChooseFollowsWhatTheDomainPublishes(t *testing.T) {
 	wantChosen("while the new key cannot be looked up", old)
 	published[fresh] = false
 	wantChosen("while the new key is not published", old)
-	published[fresh] = true
+	delete(published, old)
+	if _, err := choose(); !errors.Is(err, errSilent) {
+		t.Errorf("while the old key cannot be looked up, Choose() = %v, want %v", err, errSilent)
+	}
+	published[old], published[fresh] = true, true
 	wantChosen("once the new key is published", fresh)
+	if key, found := s.VanishedKey(issuer, domain); found {
+		t.Errorf("while the new key signs, VanishedKey() = %s, want none", key.Fingerprint)
+	}
+
+	published[old], published[fresh] = false, false
+	wantChosen("once both keys have vanished", "")
+	if key, _ := s.VanishedKey(issuer, domain); key.Fingerprint != fresh {
+		t.Errorf("once both keys have vanished, VanishedKey() = %q, want %q", key.Fingerprint, fresh)
+	}
 }

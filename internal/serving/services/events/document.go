@@ -49,6 +49,9 @@ type storedKey struct {
 	Sealed  []byte    `json:"sealed"` // the seed
 	Created time.Time `json:"created"`
 	Seen    time.Time `json:"seen,omitzero"` // since when this node has seen it published; zero: not published
+	// Vanished is when this node noticed that the domain no longer publishes it. It is zero while the key
+	// is published, and if it never was.
+	Vanished time.Time `json:"vanished,omitzero"`
 }
 
 func parseDocument(value []byte) (*document, error) {

@@ -27,13 +27,14 @@ type Key struct {
 	Record      string // in the form of a zone file
 	Created     time.Time
 	Seen        time.Time // since when this node has seen it published; zero: not published
+	Vanished    time.Time // since when it has been missing; zero if it is published, or never was
 }
 
 func describe(domain string, k *storedKey) Key {
 	public := ed25519.PublicKey(k.Public)
 	described := Key{
 		Fingerprint: protocol.Fingerprint(public), Name: keyLabel + domain, Value: protocol.KeyRecord(public),
-		Created: k.Created, Seen: k.Seen,
+		Created: k.Created, Seen: k.Seen, Vanished: k.Vanished,
 	}
 	described.Record = fmt.Sprintf("%s. %d IN TXT \"%s\"", described.Name, recordTTL, described.Value)
 	return described
@@ -143,8 +144,12 @@ func (s *Service) Noted(ctx context.Context, issuer, domain string, published ma
 			if !known || on != k.Seen.IsZero() {
 				continue
 			}
-			if changed, k.Seen = true, (time.Time{}); on {
-				k.Seen = s.options.Now().UTC().Truncate(time.Millisecond)
+			changed = true
+			now := s.options.Now().UTC().Truncate(time.Millisecond)
+			if on {
+				k.Seen, k.Vanished = now, time.Time{}
+			} else {
+				k.Seen, k.Vanished = time.Time{}, now
 			}
 		}
 		if len(kept.Keys) == 2 && kept.Keys[0].Seen.IsZero() && !kept.Keys[1].Seen.IsZero() {

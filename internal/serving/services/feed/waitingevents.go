@@ -35,3 +35,30 @@ func (f *Feed) EventsWaiting(issuer, domain string) error {
 		return nil
 	})
 }
+
+const vanishedKeyText = `%[2]s cannot accept the events of %[1]s, because the
+domain no longer publishes the key that signs them. Put this record back in DNS:
+
+  %[3]s
+
+Until then, your server is told to send its events again later. If you did not
+expect this, check who can change your DNS. If you have removed the record on
+purpose, run "mir issuer events stop".
+`
+
+// EventKeyVanished alerts an issuer that its events are refused until it publishes a key's record again.
+// It does so once for each disappearance, and only for the first of those that begin in the same hour.
+func (f *Feed) EventKeyVanished(issuer, domain, fingerprint, record string, since time.Time) error {
+	hour := since.Truncate(time.Hour).Format(time.DateTime)
+	return f.change(func(c *change) error {
+		if c.isNews(issuer, client.FeedEventsWaiting+" "+fingerprint+" "+hour) {
+			c.alert(issuer, Alert{
+				Type: client.FeedEventsWaiting, Data: client.FeedData{Domain: domain, Fingerprint: fingerprint},
+				Subject: "Your events are refused, because a DNS record is missing",
+				Text:    fmt.Sprintf(vanishedKeyText, domain, f.o.Node, record),
+				Advice:  f.checkAt("/events", issuer, "", "mir issuer events show"),
+			})
+		}
+		return nil
+	})
+}
