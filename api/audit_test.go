@@ -212,6 +212,39 @@ func TestFormatsOfRows(t *testing.T) {
 	}
 }
 
+func TestTheCallersIDReachesBothLogs(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, audited, unlimited)
+	p := f.publisher(t, "News")
+	p.apiKey, _ = p.newAPIKey(t, "audit")
+	const trace = "4bf92f3577b34da6a3ce929d0e0e4736"
+	for _, c := range []struct{ parent, id, want string }{
+		{"00-" + trace + "-00f067aa0ba902b7-01", "checkout-1", trace},
+		{"00-" + trace, "checkout-2", "checkout-2"},
+		{"", strings.Repeat("x", 65), ""},
+		{"", `a" status=500 <b>`, ""},
+		{"", "anna@example.org", ""},
+		{"", p.apiKey, ""},
+	} {
+		w := f.get(t, "/peers", "x-api-key", p.apiKey, "traceparent", c.parent, "X-Request-Id", c.id)
+		own := w.Header().Get("X-Request-Id")
+		isOwn := func(line string) bool { return strings.Contains(line, own) }
+		var rows []string
+		until(t, func() bool {
+			rows = strings.Split(p.send(t, "GET", "/audit/events?format=ndjson", "").Body.String(), "\n")
+			return slices.ContainsFunc(rows, isOwn)
+		})
+		row, err := client.ProvenRow{Row: rows[slices.IndexFunc(rows, isOwn)]}.Parse()
+		must(t, err)
+		lines := strings.Split(f.log.String(), "\n")
+		_, logged, _ := strings.Cut(lines[slices.IndexFunc(lines, isOwn)], " trace=")
+		if row.Trace.ID != c.want || logged != c.want {
+			t.Errorf("with %q and %q, the row has the trace %q and the log %q, want %q",
+				c.parent, c.id, row.Trace.ID, logged, c.want)
+		}
+	}
+}
+
 func TestHistory(t *testing.T) {
 	t.Parallel()
 	tier, _ := hosted.ParseTier("history=4/day")

@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/protocol"
 )
 
@@ -129,8 +131,7 @@ func TestEvents(t *testing.T) {
 
 	// The domain removes the record, and later the issuer withdraws the key.
 	shop.publishes(t)
-	answered(t, "a dropped key", shop.post(t, "/events", event("4712", "transaction.completed", at)), 403, "does not publish the key")
-	answered(t, "a batch", shop.post(t, "/events", "["+event("4712", "transaction.completed", at)+"]"), 200, `"status":403`)
+	answered(t, "a dropped key", shop.post(t, "/events", event("4712", "transaction.completed", at)), 503, "does not publish the key")
 	shop.publishes(t, keys...)
 	answered(t, "the withdrawal", shop.send(t, "DELETE", "/issuers/"+shop.id+"/events/key", ""), 200)
 	answered(t, "after it", shop.post(t, "/events", first), 403, "keeps no signing key")
@@ -152,7 +153,65 @@ func TestEvents(t *testing.T) {
 	if other := members(t, next.post(t, "/issuers/"+next.id+"/events/subject-secret/export", ""))["secret"]; other == secret {
 		t.Error("the next owner has the secret")
 	}
-	answered(t, "the former owner", shop.post(t, "/events", event("4713", "transaction.completed", at)), 403, "does not publish")
+	answered(t, "the former owner", shop.post(t, "/events", event("4713", "transaction.completed", at)), 503, "does not publish")
+}
+
+func TestEventsWaitForAKeyThatHasVanished(t *testing.T) {
+	f := newFixture(t, audited, unlimited)
+	shop := f.seller(t, "boots.example")
+	shop.apiKey, _ = shop.newAPIKey(t, "manage", "events", "audit")
+	order := event("4712", "transaction.completed", at)
+	wantAlerts := func(when string, want int) {
+		t.Helper()
+		page := decoded[client.FeedPage](t, shop.send(t, "GET", "/feed/events?cursor=0&types=events.waiting", ""))
+		if len(page.Events) != want {
+			t.Errorf("%s, the shop has the alerts %+v, want %d", when, page.Events, want)
+		}
+	}
+	needsKey := func() bool {
+		return slices.ContainsFunc(shop.attention(t).Items, func(item client.AttentionItem) bool {
+			return item.Kind == client.AttentionEventKey && item.Domain == shop.domain
+		})
+	}
+	keys := shop.eventKeys(t, "POST", "")
+	answered(t, "a key that was never published", shop.post(t, "/events", order), 403, "KEY_NOT_FOUND")
+	if needsKey() { // this also waits until the feed knows the issuer
+		t.Error("the key needs attention during the set-up, want no item")
+	}
+	wantAlerts("during the set-up", 0)
+	shop.publishes(t, keys...)
+	answered(t, "the first event", shop.post(t, "/events", event("4711", "transaction.completed", at)), 201)
+
+	shop.publishes(t)
+	answered(t, "a list that notices it", shop.post(t, "/events", "["+order+"]"), 200, `"status":503`, "KEY_NOT_FOUND")
+	wantAlerts("after the first refusal", 1)
+	if now := shop.eventKeys(t, "GET", ""); now[0]["state"] != "missing" || !needsKey() {
+		t.Errorf("the keys are %v, want a missing one that needs attention", now)
+	}
+	w := shop.post(t, "/events", order)
+	answered(t, "a later event", w, 503, "KEY_NOT_FOUND", keys[0]["value"].(string))
+	if got := w.Header().Get("Retry-After"); got != "300" {
+		t.Errorf("Retry-After = %q, want 300", got)
+	}
+	wantAlerts("after a second refusal", 1)
+
+	shop.publishes(t, keys...)
+	answered(t, "once the key is back", shop.post(t, "/events", order), 201)
+	if needsKey() {
+		t.Error("the key needs attention although it is back, want no item")
+	}
+	answered(t, "the metrics", f.operate(t, "GET", "/metrics", ""), 200, "\nmir_http_failures_total 0\n",
+		`mir_events_total{outcome="waiting"} 2`, `mir_events_total{outcome="refused"} 1`, `mir_events_total{outcome="new"} 2`)
+
+	// The key of a later start has to be published before it can vanish.
+	answered(t, "the withdrawal", shop.send(t, "DELETE", "/issuers/"+shop.id+"/events/key", ""), 200)
+	keys = shop.eventKeys(t, "POST", "")
+	answered(t, "a second key that was never published", shop.post(t, "/events", order), 403, "KEY_NOT_FOUND")
+	shop.publishes(t, keys...)
+	answered(t, "the second key", shop.post(t, "/events", event("4713", "transaction.completed", at)), 201)
+	shop.publishes(t)
+	answered(t, "without the second key", shop.post(t, "/events", event("4714", "transaction.completed", at)), 503)
+	wantAlerts("after the second key has vanished", 2)
 }
 
 // TestEventKeyRotation has the old key sign until the new one is published.

@@ -59,6 +59,9 @@ func (a *API) middleware(c *gin.Context) {
 		c.Request = request
 		took := time.Since(start)
 		a.metrics.Answered(wire.MethodLabel(c.Request.Method), wire.RouteLabel(c), c.Writer.Status(), took)
+		if wire.HasFailed(c) {
+			a.metrics.Failures.Inc()
+		}
 		a.logRequest(c, id, took)
 		a.auth.LogAccess(c)
 	}()
@@ -120,7 +123,7 @@ func (a *API) logRequest(c *gin.Context, id string, took time.Duration) {
 	if a.Requests == LogNone || a.Requests == LogErrors && level == slog.LevelInfo || !a.Logger.Enabled(ctx, level) {
 		return
 	}
-	attributes := make([]slog.Attr, 0, 7)
+	attributes := make([]slog.Attr, 0, 8)
 	attributes = append(attributes,
 		slog.String("request", id),
 		slog.String("method", wire.MethodLabel(c.Request.Method)),
@@ -128,6 +131,9 @@ func (a *API) logRequest(c *gin.Context, id string, took time.Duration) {
 		slog.Int("status", status),
 		slog.Duration("took", took),
 		slog.Int("bytes", max(0, c.Writer.Size())))
+	if trace := wire.TraceID(c.Request); trace != "" {
+		attributes = append(attributes, slog.String("trace", trace))
+	}
 	if a.LogClients {
 		attributes = append(attributes, slog.String("client", a.wire.ClientAddress(c).String()))
 	}

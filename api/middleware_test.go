@@ -278,9 +278,7 @@ func TestDamageIsReported(t *testing.T) {
 	}
 	w := httptest.NewRecorder()
 	f.api.Operator().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://127.0.0.1/metrics", nil))
-	if !strings.Contains(w.Body.String(), "mir_store_damage_total 1") {
-		t.Error(w.Body)
-	}
+	answered(t, "the metrics", w, 200, "mir_store_damage_total 1", "\nmir_http_failures_total 1\n") // none for the probe
 }
 
 // The log has no bodies, no subjects, no claim IDs, and addresses only if they are turned on.

@@ -116,6 +116,7 @@ func TestGoneDisablesAWebhook(t *testing.T) {
 		t.Fatalf("after a 410, the webhook is %+v, want it disabled without another try", got)
 	}
 	h.isMailed("has been disabled", "it answered 410 Gone", "mir webhook enable "+h.hook.ID)
+	expect(t, w.operate(t, "GET", "/metrics", ""), 200, `mir_webhooks{state="disabled"} 1`)
 
 	// Neither a restart nor a test sends anything, which a second webhook shows by getting the test.
 	w.receiver.refusal.Store(nil)
@@ -161,6 +162,7 @@ func TestLastingFailureIsReported(t *testing.T) {
 	if alerts := h.alerts(); alerts != "" {
 		t.Fatalf("after a few minutes: %s", alerts)
 	}
+	expect(t, f.operate(t, "GET", "/metrics", ""), 200, `mir_webhooks{state="failing"} 1`)
 	failsFor(feed.WarnAfter)
 	h.isMailed("keeps failing", "it answered 503")
 	failures := h.state().Failures

@@ -33,6 +33,8 @@ type AuditRow struct {
 		Omitted                                                          uint64
 	} `json:"mir"`
 	Batch AuditBatch `json:"batch,omitzero"` // earlier releases have none
+	// Trace has the ID from the request's traceparent or X-Request-Id, or "". Earlier releases have none.
+	Trace struct{ ID string } `json:"trace,omitzero"`
 }
 
 // AuditBatch says what a request has stored or undone.

@@ -108,6 +108,9 @@ var LoggedID = lazyregexp.New(`^((issuer|key|org|acc|claim|assertion|hook)_[0-9A
 func (a *Authenticator) FinishRow(c *gin.Context, status int) audit.Row {
 	row := RowOf(c)
 	row.logged, row.Status, row.Request, row.Client = true, status, wire.RequestID(c), a.Wire.ClientKey(c)
+	if row.Key != "" { // a proxy's ID of a person's request could lead to the person's address
+		row.Trace = wire.TraceID(c.Request)
+	}
 	route := a.Wire.RouteOf(c)
 	row.Method, row.Route = wire.MethodLabel(c.Request.Method), route.Name()
 	row.Category = cmp.Or(route.Category, audit.API)

@@ -30,8 +30,16 @@ func (a *API) sendEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	if err = a.receiveEvents(c, &caller, query); err != nil {
+		a.countRefusedEvent(err)
+	}
+	return err
+}
+
+// receiveEvents reads and answers the request of a caller who may send events.
+func (a *API) receiveEvents(c *gin.Context, caller *hosted.Caller, query *eventQuery) error {
 	ctx, client := c.Request.Context(), a.Wire.ClientKey(c)
-	plan := a.Limit.NewPlan(c.Writer.Header(), &caller, hosted.UseEvents)
+	plan := a.Limit.NewPlan(c.Writer.Header(), caller, hosted.UseEvents)
 	sender, err := a.Events.Sender(ctx, client, caller.Issuer, plan)
 	if err != nil {
 		return err
@@ -52,7 +60,7 @@ func (a *API) sendEvents(c *gin.Context) error {
 		if c.FullPath() == hostedEvents {
 			body, ignored = fromHostedClient(body, arrived)
 		}
-		return a.answerEvents(c, &caller, sender, body, query, ignored)
+		return a.answerEvents(c, caller, sender, body, query, ignored)
 	})
 }
 
@@ -88,6 +96,7 @@ func (a *API) answerEvents(
 	}
 	row := auth.RowOf(c)
 	for i := range items {
+		a.countEvent(&items[i])
 		if items[i].Err == nil && !items[i].Duplicate {
 			row.Count++
 		}
@@ -115,6 +124,7 @@ func (a *API) answerEvent(c *gin.Context, sender *partner.Sender, request partne
 	if items[0].Err != nil {
 		return items[0].Err
 	}
+	a.countEvent(&items[0])
 	return a.writeSubmitted(c, &items[0], request.Receipts, ignored...)
 }
 

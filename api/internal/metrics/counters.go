@@ -19,10 +19,12 @@ type Counters struct {
 	InFlight prometheus.Gauge       // requests under way; [Counters.Answered] decreases it
 	Refused  *prometheus.CounterVec // by the name of the budget that was used up
 	Written  *prometheus.CounterVec // writes of assertions, by outcome
+	Failures prometheus.Counter     // answers with a 5xx for which the node is responsible
 	Served   prometheus.Counter     // bytes of tiles, entries and records
 	Hints    prometheus.Counter
 	Cosigned prometheus.Counter
 	Lookups  Lookups
+	Events   Events
 
 	requests  *prometheus.CounterVec
 	durations *prometheus.HistogramVec
@@ -34,6 +36,15 @@ type Counters struct {
 // Lookups count look-ups of files by their result. The counters are found once, because finding one
 // takes longer than a look-up.
 type Lookups struct{ None, Found, Conflict, Batch prometheus.Counter }
+
+// Events count the events of partners by their outcome. A request that is refused as a whole counts once.
+type Events struct {
+	New, Duplicate, Erased prometheus.Counter
+	Limited                prometheus.Counter // a budget is used up
+	Refused                prometheus.Counter // the sender has to correct something
+	Waiting                prometheus.Counter // the sender can repeat it once its own side has acted
+	Failed                 prometheus.Counter // the node is at fault
+}
 
 // seriesKey identifies the counters of one kind of answer. Its fields have few possible values, so
 // that clients cannot create series.
@@ -63,6 +74,8 @@ func New() *Counters {
 		Name: "mir_http_request_duration_seconds", Help: "Time from receiving a request's header to answering it.",
 		Buckets: prometheus.ExponentialBuckets(0.00025, 4, 10),
 	}, []string{"route"})
+	m.Failures = counter("mir_http_failures_total", "Requests that got a 5xx for which the node is responsible. "+
+		"It leaves out a shop's own problems, domains that do not answer, clients that have left, and /readyz.")
 	m.InFlight = to.NewGauge(prometheus.GaugeOpts{Name: "mir_http_requests_in_flight", Help: "Requests in progress."})
 	m.Refused = counters("mir_limited_total",
 		"Requests and batch items refused because a budget was used up, by budget.", "budget")
@@ -81,6 +94,13 @@ func New() *Counters {
 	m.Lookups = Lookups{
 		None: lookups.WithLabelValues("none"), Found: lookups.WithLabelValues("found"),
 		Conflict: lookups.WithLabelValues("conflict"), Batch: lookups.WithLabelValues("batch"),
+	}
+	events := counters("mir_events_total", "Events sent by shops, by outcome: new, duplicate, erased, limited "+
+		"(429), refused (any other 4xx), waiting (a 503 that the shop has to cure) or failed (any other 5xx). "+
+		"A request that is refused as a whole counts once.", "outcome").WithLabelValues
+	m.Events = Events{
+		New: events("new"), Duplicate: events("duplicate"), Erased: events("erased"), Limited: events("limited"),
+		Refused: events("refused"), Waiting: events("waiting"), Failed: events("failed"),
 	}
 	return m
 }

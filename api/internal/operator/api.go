@@ -31,6 +31,7 @@ import (
 	"mirnode/internal/serving/rules/problems"
 	"mirnode/internal/serving/services/accounts"
 	"mirnode/internal/serving/services/audit"
+	"mirnode/internal/serving/services/feed"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -132,6 +133,7 @@ type API struct {
 	Accounts       *accounts.Accounts
 	AccountsSealed bool
 	Audit          *audit.Log
+	Feed           *feed.Feed
 
 	Machine            func() client.Machine
 	Backup             func(ctx context.Context, w io.Writer, withKey bool) error

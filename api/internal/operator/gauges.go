@@ -21,7 +21,7 @@ func (a *API) registerGauges() {
 	registry := a.Metrics.Registry
 	to := promauto.With(registry)
 	registry.MustRegister(a.machineMetrics()...)
-	registry.MustRegister(newBudgetMetrics(a), newProblemMetric(a))
+	registry.MustRegister(newBudgetMetrics(a), newProblemMetric(a), newWebhookMetric(a.Feed))
 	registry.MustRegister(collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newLogMetrics(a), newMailMetrics(a))
 

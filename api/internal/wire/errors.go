@@ -54,21 +54,7 @@ var problems = []func(err error) *Problem{
 		"ask this node's operator to add your node to peers.domains, and check your clock", "%v", history.ErrNotNamed)),
 	is(audit.ErrNotWritten, Unavailable(30*time.Second, "send the same request again later",
 		"the node cannot write its access log now")),
-	as(func(e *protocol.UnreachableError) *Problem {
-		wait := max(time.Second, e.RetryAfter)
-		if fault, ok := errors.AsType[*discovery.WebServerError](e); ok {
-			cause, advice, advised := strings.Cut(fault.Cause, "; ")
-			hint := fmt.Sprintf("`mir domain check %s` shows more; this is not a verdict, so send the same request "+
-				"again once the problem is fixed, or once the key is in a TXT record, which needs no website", e.Domain)
-			if advised {
-				hint = advice + "; " + hint
-			}
-			return Unavailable(wait, hint, "the keys of %s cannot be looked up now: %s", e.Domain, cause)
-		}
-		hint := fmt.Sprintf("this is not a verdict, so send the same request again later; if the key is new, first "+
-			"publish its TXT record, and check it with `mir domain check %s`", e.Domain)
-		return Unavailable(wait, hint, "the keys of %s cannot be looked up now", e.Domain)
-	}),
+	as(unreachableDomain),
 	as(func(e *store.ErasedError) *Problem {
 		return &Problem{
 			Status: http.StatusGone, Message: "this claim was erased",
@@ -113,6 +99,26 @@ var problems = []func(err error) *Problem{
 		"the node is stopping, or the client disconnected")),
 }
 
+// unreachableDomain says why a domain's keys cannot be looked up. If the cause is the node's own resolver,
+// the node's list of problems reports that.
+func unreachableDomain(e *protocol.UnreachableError) *Problem {
+	p := Unavailable(max(time.Second, e.RetryAfter),
+		fmt.Sprintf("this is not a verdict, so send the same request again later; if the key is new, first "+
+			"publish its TXT record, and check it with `mir domain check %s`", e.Domain),
+		"the keys of %s cannot be looked up now", e.Domain)
+	p.Foreign = true
+	if fault, ok := errors.AsType[*discovery.WebServerError](e); ok {
+		cause, advice, advised := strings.Cut(fault.Cause, "; ")
+		p.Message += ": " + cause
+		p.Hint = fmt.Sprintf("`mir domain check %s` shows more; this is not a verdict, so send the same request "+
+			"again once the problem is fixed, or once the key is in a TXT record, which needs no website", e.Domain)
+		if advised {
+			p.Hint = advice + "; " + p.Hint
+		}
+	}
+	return p
+}
+
 // stoppedLog says why the node's local log takes nothing, and what its operator can do.
 func stoppedLog(e *store.StoppedError) *Problem {
 	p := Unavailable(cmp.Or(e.After, 5*time.Minute), "look-ups still work; send the same request to another node", "%s",
@@ -154,6 +160,9 @@ func is(target error, p *Problem) func(error) *Problem {
 	}
 }
 
+// KnownProblem returns the answer to an error without logging anything, or nil for a fault of the node.
+func KnownProblem(err error) *Problem { return firstMatch(problems, err) }
+
 // ProblemOf returns the answer to an error. An error that nothing matches is a fault of the node:
 // it is logged, and the client gets the ID of the request.
 func (srv *Server) ProblemOf(ctx context.Context, requestID string, err error) *Problem {
@@ -161,7 +170,7 @@ func (srv *Server) ProblemOf(ctx context.Context, requestID string, err error) *
 	if damaged && !errors.Is(err, store.ErrIndexing) && !errors.Is(err, store.ErrReadOnly) {
 		srv.Damage.note(damage)
 	}
-	if p := firstMatch(problems, err); p != nil {
+	if p := KnownProblem(err); p != nil {
 		if p.Status == http.StatusServiceUnavailable {
 			srv.logUnavailable(p, err)
 		}

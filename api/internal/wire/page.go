@@ -25,6 +25,7 @@ func (srv *Server) ForPeople(h Handler) Handler {
 			return err
 		}
 		p := srv.ProblemOf(c.Request.Context(), RequestID(c), err)
+		p.noteCause(c)
 		if p.Status == http.StatusTooManyRequests {
 			srv.NoteLimited(c.Request)
 		}

@@ -49,6 +49,7 @@ type Row struct {
 	Target   string // the ID of what was made, or else the last one in the path
 	Status   int
 	Request  string     // its ID
+	Trace    string     // the sender's own ID for it
 	Client   netip.Addr // logged as a keyed hash
 
 	// Who sent it.
@@ -98,6 +99,7 @@ func (r *Row) appendJSON(b []byte, sequence uint64, node, client string) []byte 
 	b = strictjson.AppendString(append(b, `,"outcome":`...), outcome)
 	b = strconv.AppendInt(append(b, `},"http":{"response":{"status_code":`...), int64(r.Status), 10)
 	b = append(appendObject(append(b, '}'), "request", "id", r.Request, "method", r.Method), '}')
+	b = appendObject(b, "trace", "id", r.Trace)
 	b = appendObject(b, "observer", "name", node)
 	b = appendObject(b, "organization", "id", r.Organisation) //nolint:misspell // ECS's name
 	b = appendObject(b, "user", "id", r.Account, "name", operator)

@@ -122,6 +122,29 @@ func (f *Feed) failingWebhooks(issuer string) (items []client.AttentionItem, _ e
 	return items, err
 }
 
+// WebhookCounts has the numbers of all issuers' webhooks, by their state.
+type WebhookCounts struct {
+	Working  int
+	Failing  int // the last three deliveries have failed, and the feed keeps trying
+	Disabled int
+}
+
+// CountWebhooks reads all webhooks, and counts them. The errors are those of the file.
+func (f *Feed) CountWebhooks() (counts WebhookCounts, _ error) {
+	hooks, err := f.hooksOf("")
+	for i := range hooks {
+		switch h := &hooks[i]; {
+		case !h.Disabled.IsZero():
+			counts.Disabled++
+		case h.Failures >= failuresToShow:
+			counts.Failing++
+		default:
+			counts.Working++
+		}
+	}
+	return counts, err
+}
+
 // oldestOfEachKind keeps the oldest items, because a flood that comes later cannot displace those.
 func oldestOfEachKind(all []client.AttentionItem) (kept []client.AttentionItem, more bool) {
 	slices.SortStableFunc(all, func(a, b client.AttentionItem) int {

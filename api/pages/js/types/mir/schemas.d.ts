@@ -1074,6 +1074,10 @@ export interface components {
                     status_code: number;
                 };
             };
+            trace?: {
+                /** @description The trace ID in the request's `traceparent`, or else its `X-Request-Id` */
+                id: string;
+            };
             observer?: {
                 name: string;
             };
@@ -1537,6 +1541,8 @@ export interface components {
         AssertionIdParameter: string;
         /** @description `issuer_` followed by 32 hex digits. */
         IssuerIdParameter: components["schemas"]["IssuerId"];
+        /** @description How many milliseconds you will wait for the history. The node stops waiting for other nodes in time, and lists the parts that it lacks in `unanswered`. Leave a margin for the answer's way back. The node never waits for more than four seconds. Older nodes ignore this header. */
+        Wait: number;
     };
     requestBodies: never;
     headers: {
@@ -2018,7 +2024,10 @@ export interface operations {
     resolve: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description How many milliseconds you will wait for the history. The node stops waiting for other nodes in time, and lists the parts that it lacks in `unanswered`. Leave a margin for the answer's way back. The node never waits for more than four seconds. Older nodes ignore this header. */
+                "Mir-Wait"?: components["parameters"]["Wait"];
+            };
             path?: never;
             cookie?: never;
         };
