@@ -57,6 +57,55 @@ func problemSeries(name, values string) map[string]string {
 	return series
 }
 
+// trafficStories are those of the alerts that do not follow the list of problems.
+func trafficStories() []story {
+	const (
+		answered    = `mir_http_requests_total{method="POST",route="/events",status="201"}`
+		unavailable = `mir_http_requests_total{method="POST",route="/events",status="503"}`
+		failures    = "mir_http_failures_total"
+	)
+	events := func(outcome string) string { return `mir_events_total{outcome="` + outcome + `"}` }
+	// Of 100 requests a minute, some take a few seconds, and the others a few milliseconds.
+	durations := func(route string, slow int) map[string]string {
+		bucket := `mir_http_request_duration_seconds_bucket{route="` + route + `",le="%s"}`
+		quick := fmt.Sprintf("0+%dx40", 100-slow)
+		return map[string]string{
+			fmt.Sprintf(bucket, "0.016"): quick, fmt.Sprintf(bucket, "1.024"): quick,
+			fmt.Sprintf(bucket, "4.096"): "0+100x40", fmt.Sprintf(bucket, "+Inf"): "0+100x40",
+		}
+	}
+	never := map[int]string{12: "", 20: "", 40: ""}
+	return []story{
+		{
+			"the node fails requests",
+			map[string]string{answered: "0+98x40", unavailable: "0+2x40", failures: "0+2x40"},
+			map[int]string{9: "", 15: `alertname="MirErrors"`},
+		},
+		{"the node fails for a minute", map[string]string{answered: "0+100x40", failures: "0x8 100x31"}, never},
+		{
+			"a shop's key has vanished",
+			map[string]string{unavailable: "0+100x40", failures: "0x40", events("waiting"): "0+100x40", events("new"): "0x40"},
+			map[int]string{14: "", 20: `alertname="MirEventsRefused"`},
+		},
+		{
+			"a shop sends a list again, with a few mistakes",
+			map[string]string{
+				events("duplicate"): "0+50x40", events("erased"): "0+20x40", events("limited"): "0+25x40",
+				events("refused"): "0+5x40",
+			},
+			never,
+		},
+		{"histories are slow", durations("/resolve", 10), map[int]string{9: "", 15: `alertname="MirSlow"`}},
+		{"a few histories are slow", durations("/resolve", 2), never},
+		{"a feed stays open", durations("/feed", 100), never},
+		{
+			"a webhook keeps failing", map[string]string{`mir_webhooks{state="failing"}`: "1x35 0x5"},
+			map[int]string{29: "", 30: `alertname="MirWebhooksFailing"`, 37: ""},
+		},
+		{"a webhook is disabled", map[string]string{`mir_webhooks{state="disabled"}`: "1x40"}, never},
+	}
+}
+
 // alertsInManual returns the alert for each problem that the manual's table of alerts names.
 func alertsInManual(t *testing.T) map[string]string {
 	page, err := os.ReadFile("../docs/reference/problems.md")
@@ -96,6 +145,7 @@ func TestEachProblemFiresExactlyOneAlert(t *testing.T) {
 			map[int]string{14: "", 15: `alertname="MirStorageBudgetUsedUp"`},
 		},
 	}
+	stories = append(stories, trafficStories()...)
 	alerts := alertsInManual(t)
 	for _, name := range problems.Names() {
 		labels := fmt.Sprintf("alertname=%q,name=%q", cmp.Or(alerts[name], "MirProblem"), name)

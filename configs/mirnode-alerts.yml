@@ -12,6 +12,31 @@ groups:
         for: 15m
         annotations: {summary: "Strangers have used most of today's storage budget; mir status shows who"}
 
+      # These rules watch the traffic. Adjust their thresholds to what your users expect.
+      # The count of failures leaves out what a shop has to cure itself, such as a key that has vanished from its DNS.
+      - alert: MirErrors
+        expr: >-
+          rate(mir_http_failures_total[5m])
+          > 0.01 * sum without (method, route, status) (rate(mir_http_requests_total[5m]))
+        for: 10m
+        annotations: {summary: "The node fails more than 1 % of its requests; its log says why"}
+      - alert: MirSlow
+        expr: >-
+          histogram_quantile(0.95, rate(mir_http_request_duration_seconds_bucket{
+          route=~"(/v1)?/(events|resolve)|/history|/claims|/assertions|/assertions/lookup"}[5m])) > 1
+        for: 10m
+        annotations: {summary: "More than 5 % of the requests to {{ $labels.route }} take over a second"}
+      - alert: MirEventsRefused
+        expr: >-
+          sum without (outcome) (rate(mir_events_total{outcome=~"refused|waiting|failed"}[10m]))
+          > 0.1 * sum without (outcome) (rate(mir_events_total[10m]))
+        for: 15m
+        annotations: {summary: "More than 10 % of the shops' events are refused; mir admin audit tail shows whose"}
+      - alert: MirWebhooksFailing
+        expr: mir_webhooks{state="failing"} > 0
+        for: 30m
+        annotations: {summary: "Events cannot be delivered to some webhooks"}
+
       # The other rules follow the node's own list, which /manual/reference/problems explains. The node has already
       # waited for each trouble to pass, and each problem fires exactly one alert.
       - alert: MirNotReady

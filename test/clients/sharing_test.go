@@ -113,13 +113,16 @@ func TestSharedHistory(t *testing.T) {
 	t.Parallel()
 	testtier.Scenario(t)
 	s := testSharing(t, nil)
+	t.Run("dashboard", func(t *testing.T) { queriesFindMetrics(t, s.Node(0).Operator) })
 	t.Run("outages", func(t *testing.T) {
 		r := s.newRegular(t)
 		r.Must(r.Pause(1))
 		r.counts(2, 5, "node2.test")
 		reference := r.status(2).Reference
 		invitation, err := r.shops[2].Home.Invite(r.context(), client.Person{User: "another"})
-		r.Must(err, r.Resume(1), r.Stop(2))
+		r.Must(err, r.Resume(1))
+		_, err = r.shops[2].AwaitHistory(r.context(), r.user) // a check has to find the node back
+		r.Must(err, r.Stop(2))
 		err = r.Send(r.context(), "POST", "/links/accept", map[string]string{"code": invitation.Code}, nil)
 		if err == nil || !strings.Contains(err.Error(), "status 503") {
 			t.Errorf("accepting the code of a stopped home = %v, want status 503", err)
