@@ -100,6 +100,30 @@ func TestEveryFlagWithAnEmptyValue(t *testing.T) {
 	checkGenerated(t, "testdata/may-be-empty.txt", accepted.String())
 }
 
+func TestNoFlagDropsAValue(t *testing.T) {
+	values := map[string][2]string{
+		"string": {"a", "b"}, "int": {"1", "2"}, "int64": {"1", "2"}, "uint64": {"1", "2"}, "duration": {"1s", "2s"},
+		"DURATION": {"1s", "2s"},
+	}
+	for _, cmd := range carelessCommands() {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			pair, takesOne := values[f.Value.Type()]
+			if !takesOne {
+				return
+			}
+			first, second := "--"+f.Name+"="+pair[0], "--"+f.Name+"="+pair[1]
+			const refusal = " takes one value"
+			if code, messages := runCareless(t, cmd, io.Discard, nil, first, second); code != cli.ExitMisuse ||
+				!strings.Contains(messages, "--"+f.Name+refusal) {
+				t.Errorf("%s %s %s exits with %d and says %q, want a refusal", cmd.CommandPath(), first, second, code, messages)
+			}
+			if _, messages := runCareless(t, cmd, io.Discard, nil, first, first); strings.Contains(messages, refusal) {
+				t.Errorf("%s %s %s says %q, want the same value accepted", cmd.CommandPath(), first, first, messages)
+			}
+		})
+	}
+}
+
 func TestADryRunOfAssertNeedsNoNodeOrAPIKey(t *testing.T) {
 	cmd, _, err := carelessCommands()[0].Find([]string{"assert"})
 	if err != nil {

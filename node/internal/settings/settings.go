@@ -50,6 +50,9 @@ func (s Setting) Value() string { return s.get() }
 // IsSwitch reports whether the setting is true or false, so that its flag needs no value.
 func (s Setting) IsSwitch() bool { return s.Unit == "true|false" }
 
+// IsList reports whether the setting has several values.
+func (s Setting) IsList() bool { return s.list }
+
 // Settings returns all settings, bound to the fields of c.
 func (c *Config) Settings() []Setting {
 	return slices.Concat(c.ownSettings(), c.federationSettings(), c.issuerSettings(), c.accountSettings(),

@@ -22,15 +22,11 @@ func refuseEmpty(cmd *cobra.Command, line []string) error {
 	if cmd.DisableFlagParsing { // the shell asks for completions
 		return nil
 	}
-	// The line is read again, because a list's parsed value does not show an empty item.
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.AddFlagSet(cmd.Flags())
 	var empty *pflag.Flag
-	err := flags.ParseAll(line, func(flag *pflag.Flag, value string) error {
+	err := eachGivenFlag(cmd, line, func(flag *pflag.Flag, value string) {
 		if value == "" && empty == nil && !mayBeEmpty(cmd, flag) {
 			empty = flag
 		}
-		return nil
 	})
 	if err != nil {
 		return err
@@ -44,7 +40,7 @@ func refuseEmpty(cmd *cobra.Command, line []string) error {
 		}
 	}
 	// Other empty variables count as unset, but this one would make a private look-up public.
-	takesMirror := flags.Lookup(FlagOwnMirror) != nil
+	takesMirror := cmd.Flags().Lookup(FlagOwnMirror) != nil
 	if takesMirror && !HasOwnMirror(cmd) && slices.Contains(Environ(cmd), EnvOwnMirror+"=") {
 		return WithHint(EnvOwnMirror+" is empty: set it to your mirror's URL, or unset it", hintEmpty)
 	}

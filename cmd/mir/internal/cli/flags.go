@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
@@ -96,6 +97,17 @@ func Flag(cmd *cobra.Command, name string) string {
 		return f.Value.String()
 	}
 	return ""
+}
+
+// eachGivenFlag reads a command line again, because the parsed flags show neither a repetition nor a list's
+// empty item.
+func eachGivenFlag(cmd *cobra.Command, line []string, visit func(flag *pflag.Flag, value string)) error {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.AddFlagSet(cmd.Flags())
+	return flags.ParseAll(line, func(flag *pflag.Flag, value string) error {
+		visit(flag, value)
+		return nil
+	})
 }
 
 // RequireFlags marks flags as required.

@@ -21,8 +21,8 @@ type Streams struct {
 }
 
 // Run executes one command line and returns the program's exit code. It applies the rules of
-// docs/reference/scripts.md to every command: an empty value is misuse, a failed write to standard
-// output fails the command, and under [Main] an interrupted command dies of its signal.
+// docs/reference/scripts.md to every command: an empty or repeated value is misuse, a failed write to
+// standard output fails the command, and under [Main] an interrupted command dies of its signal.
 func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetArgs(args)
 	if runtime.GOOS == "windows" {
@@ -67,7 +67,8 @@ func execute(ctx context.Context, root *cobra.Command, args []string) (*cobra.Co
 		if life == follows {
 			output.onFailure = stop
 		}
-		return cmp.Or(refuseEmpty(cmd, args), missingFlags(cmd), conflictingFlags(cmd), refuseSecrets(cmd))
+		return cmp.Or(refuseEmpty(cmd, args), refuseRepeated(cmd, args),
+			missingFlags(cmd), conflictingFlags(cmd), refuseSecrets(cmd))
 	}
 	cmd, err := root.ExecuteContextC(ctx)
 	if p, ok := ctx.Value(processKey{}).(*process); ok {

@@ -203,6 +203,9 @@ func (g *rawValue) String() string {
 
 func (g *rawValue) Set(value string) error { g.values = append(g.values, value); return nil }
 
+// IsList reports whether the flag may be repeated.
+func (g *rawValue) IsList() bool { return g.setting.IsList() }
+
 func (g *rawValue) Type() string { return g.setting.Unit }
 
 // addSettingFlags adds a flag for each setting.
