@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -123,6 +124,45 @@ func TestErasedSubjectKeepsItsOwner(t *testing.T) {
 		t.Errorf("another domain sees who asked: %s", seen)
 	}
 	expect(t, links(boots, "anna@example.org").send("GET", "/audit/queries", ""), 200, bank.domain)
+}
+
+func TestAShopCannotHideASharedHistoryByErasingTheCustomer(t *testing.T) {
+	t.Parallel()
+	p := newPeople(t, audited)
+	anna := p.browser(browserUA)
+	anna.logsIn("anna@example.org")
+	const user = `{"userExternalId":"4711"}`
+	boots, books, bank := p.partner(t, "boots.example"), p.partner(t, "books.example"), p.partner(t, "bank.example")
+	links := map[*seller]client.Link{}
+	for _, s := range []*seller{boots, books, bank} {
+		s.post(t, "/events", event("4711", "transaction.completed", at))
+		code := decoded[client.LinkStatus](t, s.post(t, "/links", user)).Code
+		links[s] = decoded[client.Link](t, anna.send("POST", "/links/accept", `{"code":"`+code+`"}`))
+		expect(t, anna.send("PATCH", "/links/"+links[s].ID, `{"shared":true}`), 200, "")
+	}
+	asked := func() (issuers []string) {
+		for _, q := range decoded[client.Queries](t, anna.send("GET", "/audit/queries", "")).Queries {
+			issuers = append(issuers, q.Issuer)
+		}
+		return issuers
+	}
+	answered(t, "the first history", boots.post(t, "/resolve", user), 200, `"linked":true`)
+	answered(t, "the second history", bank.post(t, "/resolve", user), 200, `"linked":true`)
+	expect(t, anna.send("DELETE", "/links/"+links[bank].ID, ""), 200, "ended")
+	want := []string{bank.id, boots.id}
+	if got := asked(); !slices.Equal(got, want) {
+		t.Fatalf("before the erasures, %v have asked, want %v", got, want)
+	}
+	for _, s := range []*seller{boots, bank} { // as a node does when it erases a user
+		must(t, p.api.Audit.Forget(t.Context(), links[s].Subject))
+		must(t, p.api.Accounts.ForgetSubject(s.domain, links[s].Subject))
+		if own := s.send(t, "GET", "/audit/events", "").Body.String(); strings.Contains(own, "linked-history") {
+			t.Errorf("the log of %s still has the question: %s", s.domain, own)
+		}
+	}
+	if got := asked(); !slices.Equal(got, want) {
+		t.Errorf("after the erasures, %v have asked, want %v", got, want)
+	}
 }
 
 func TestErasedEventsTakeNothingFromTheQuota(t *testing.T) {

@@ -2,11 +2,13 @@ package sharing
 
 import (
 	"context"
+	"net/http"
 	"slices"
 	"time"
 
 	"mirnode/client"
 	"mirnode/internal/serving/services/accounts"
+	"mirnode/internal/serving/services/audit"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/history"
 	"mirnode/internal/serving/services/hosted"
@@ -54,7 +56,20 @@ func (e *Exchange) History(
 		return nil, "", err
 	}
 	h, err := g.total(ctx, subject)
+	if err == nil && h.Linked && len(links) > 1 && links[0].Node == "" {
+		e.logForPerson(caller, &links[0])
+	}
 	return h, g.loggedAt, err
+}
+
+// logForPerson logs that a shop has received other shops' counts from an account at this node. Unlike the shop's
+// own row, which is written next, this one names no subject. So the shop cannot hide it by erasing the person.
+func (e *Exchange) logForPerson(caller *hosted.Caller, own *accounts.Subject) {
+	e.Queries.Log.Add(audit.Row{
+		Category: audit.API, Method: http.MethodPost, Route: Path, Status: http.StatusOK,
+		Target: caller.Issuer, Name: caller.Name, Domain: own.Domain, // with an Issuer, the shop would see two rows
+		Subject: Reference(own.ID), Answer: audit.AnswerLinkedHistory,
+	})
 }
 
 // owns reports whether a subject is a domain's own. If the logs disagree about the first claim, which

@@ -146,7 +146,7 @@ func (e *Exchange) traces(
 	ended, err := e.Accounts.EndedSubjects(s)
 	for _, link := range ended {
 		trace := history.Link{Domain: link.Domain, Subject: Reference(link.ID), SharedOnly: true}
-		if link.Home == "" {
+		if link.Subject != "" {
 			// Somebody else may link the subject later. A question in progress is logged a little late.
 			trace.Subject = link.Subject
 			trace.After, trace.Before = link.Since.Add(-time.Millisecond), link.Expires.Add(historyTime+time.Second)

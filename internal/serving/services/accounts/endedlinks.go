@@ -40,8 +40,8 @@ func (a *Accounts) unlink(tx kv.Tx, key []byte, s *Subject, how ending) error {
 			return err
 		}
 	}
-	if !how.erased && (s.Shared || s.WasShared) {
-		if err := a.rememberEnded(tx, account, s); err != nil {
+	if s.Shared || s.WasShared {
+		if err := a.rememberEnded(tx, account, s, how); err != nil {
 			return err
 		}
 	}
@@ -73,7 +73,7 @@ at %[1]s, and ask there for a new invitation.
 
 // rememberEnded keeps just enough of a link to find the questions that were asked through it.
 // Otherwise a shop could read a shared history, and hide that by ending the link.
-func (a *Accounts) rememberEnded(tx kv.Tx, account []byte, s *Subject) error {
+func (a *Accounts) rememberEnded(tx kv.Tx, account []byte, s *Subject, how ending) error {
 	b := tx.Bucket([]byte(endedTable))
 	if earlier := keysOf(b, account); len(earlier) >= MaxSubjects {
 		if err := b.Delete(earlier[0]); err != nil {
@@ -81,7 +81,7 @@ func (a *Accounts) rememberEnded(tx kv.Tx, account []byte, s *Subject) error {
 		}
 	}
 	ended := Subject{ID: s.ID, Domain: s.Domain, Home: s.Home, Since: s.Since, Expires: a.o.Now().UTC()}
-	if s.Home == "" {
+	if s.Home == "" && !how.erased {
 		ended.Subject = s.Subject
 	}
 	key, err := nextKey(b, account)
@@ -92,7 +92,8 @@ func (a *Accounts) rememberEnded(tx kv.Tx, account []byte, s *Subject) error {
 }
 
 // EndedSubjects returns the last [MaxSubjects] links of a session's account that were shared and have
-// ended. Expires is when each ended. A link to a shop at another node has lost its subject.
+// ended. Expires is when each ended. A link has lost its subject if its shop is at another node, or has
+// erased it.
 func (a *Accounts) EndedSubjects(s *Session) (all []Subject, _ error) {
 	err := a.db.View(func(tx kv.Tx) error {
 		return endedTable.each(a.keys, tx, s.account, func(_ []byte, ended *Subject) error {

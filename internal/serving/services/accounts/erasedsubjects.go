@@ -64,5 +64,6 @@ func (a *Accounts) eraseSubject(tx kv.Tx, in table[Subject], key []byte) error {
 	case in == offersTable:
 		return a.removeOffer(tx, s)
 	}
-	return in.remove(tx, key)
+	s.Subject = "" // the person can still see what the shop has received through the link
+	return in.put(a.keys, tx, key, s)
 }

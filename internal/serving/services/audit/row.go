@@ -69,7 +69,7 @@ type Row struct {
 }
 
 func (r *Row) ofStranger() bool {
-	return r.Issuer == "" && r.Account == "" && r.Peer == "" && !r.Operator
+	return r.Issuer == "" && r.Domain == "" && r.Account == "" && r.Peer == "" && !r.Operator
 }
 
 // terms returns what the row is found by: its owner, and its subject. What a person does for an

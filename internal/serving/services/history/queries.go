@@ -246,12 +246,12 @@ func (s *source) add(link Link, found rows, limit int) error {
 		if err != nil || row.MIR.Subject != link.Subject || row.Observer.Name != s.node {
 			return client.ErrAnswer
 		}
-		via := ""
+		via, issuer := "", row.MIR.Issuer
 		if link.SharedOnly {
-			via = row.MIR.Peer
+			via, issuer = row.MIR.Peer, cmp.Or(issuer, row.MIR.Target)
 		}
 		queries = append(queries, sequenced{client.Query{
-			Time: row.Time, Node: s.node, Issuer: row.MIR.Issuer, Name: row.MIR.Name, Domain: row.MIR.Domain,
+			Time: row.Time, Node: s.node, Issuer: issuer, Name: row.MIR.Name, Domain: row.MIR.Domain,
 			About: link.Domain, Subject: link.Subject, Answer: row.MIR.Answer, Via: via, ProvenRow: proven,
 		}, row.Event.Sequence})
 	}
