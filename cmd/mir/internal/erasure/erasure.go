@@ -28,25 +28,35 @@ func NewCommand() *cobra.Command {
 
 func newRequestCommand() *cobra.Command {
 	var order client.ErasureOrder
+	var users []string
 	var patience time.Duration
 	cmd := &cobra.Command{
-		Use:   "request (--user ID | --subject SUBJECT | CLAIM-ID...)",
-		Short: "Ask all nodes to erase a person's claims, or single claims",
+		Use:   "request (--user ID... | --user-file FILE | --subject SUBJECT | CLAIM-ID...)",
+		Short: "Ask all nodes to erase people's claims, or single claims",
 		Long: "Logs a signed erasure request, and shows which nodes have applied it. An erasure cannot be undone.\n\n" +
 			"If your home node signs your events, it also signs the request, and the API key needs the scope\n" +
-			"manage. Otherwise give --domain and --key. That key must be published, and must be the one that\n" +
+			"erase. Otherwise give --domain and --key. That key must be published, and must be the one that\n" +
 			"signed the claims or continue it (see `mir key link`).\n\n" + exitCodes,
-		Example: "  mir erasure request --user 4711\n" +
+		Example: "  mir erasure request --user 4711 --user 4712\n" +
+			"  mir erasure request --user-file customers.txt\n" +
 			"  mir erasure request --subject SUBJECT --domain shop.example --key shop.pem",
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			order.Claims = args
-			cli.FlagTexts(nil, &order.User, &order.Subject)
-			if (order.User != "" || order.Subject != "") == (len(args) > 0) || order.User != "" && order.Subject != "" {
-				return errors.New("say what to erase with one of --user, --subject and claim IDs")
+			cli.FlagTexts(users, &order.Subject)
+			users, err := usersToErase(cmd, users)
+			if err != nil {
+				return err
+			}
+			hasPerson := len(users) > 0 || order.Subject != ""
+			if hasPerson == (len(args) > 0) || len(users) > 0 && order.Subject != "" {
+				return errors.New("say what to erase with one of --user, --user-file, --subject and claim IDs")
+			}
+			if len(users) > 0 {
+				order.User = users[0]
 			}
 			if cli.Flag(cmd, "key") == "" && cli.Flag(cmd, "domain") == "" {
-				return requestAtHome(cmd, order, patience)
+				return requestAtHome(cmd, order, users, patience)
 			}
 			cli.DeclareKind(cmd, cli.AsksAnyNode) // a domain's key needs no issuer
 			node, id, err := requestWithKey(cmd, order)
@@ -57,7 +67,8 @@ func newRequestCommand() *cobra.Command {
 			return report(cmd, node, id, patience)
 		},
 	}
-	cmd.Flags().StringVar(&order.User, "user", "", "your own ID of the user, if the node signs your events")
+	cmd.Flags().StringArrayVar(&users, "user", nil, "your own `ID` of a user, if the node signs your events (repeatable)")
+	cmd.Flags().String(flagUserFile, "", "a `FILE` with one user's ID on each line, or - for standard input")
 	cmd.Flags().StringVar(&order.Subject, "subject", "", "the subject, as mir subject prints it")
 	cmd.Flags().String("key", "", "PEM file of your domain's private key, if you sign your claims yourself")
 	cmd.Flags().String("domain", "", "the domain of --key")

@@ -14,8 +14,8 @@ import (
 )
 
 // requestAtHome has the issuer's home erase its private events, and sign a request for each domain that
-// has public claims.
-func requestAtHome(cmd *cobra.Command, order client.ErasureOrder, patience time.Duration) error {
+// has public claims. If there are several users, it sends one order for each.
+func requestAtHome(cmd *cobra.Command, order client.ErasureOrder, users []string, patience time.Duration) error {
 	identity, home, err := issuer.Home(cmd, true)
 	if err != nil {
 		return err
@@ -27,10 +27,24 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder, patience time.
 	if err != nil {
 		return err
 	}
-	status, err := api.EraseEvents(cmd.Context(), identity.IssuerID, order)
+	erase := func(order client.ErasureOrder) (*client.ErasureStatus, error) {
+		return api.EraseEvents(cmd.Context(), identity.IssuerID, order)
+	}
+	if len(users) > 1 {
+		return eraseUsers(cmd, home, users, patience, erase)
+	}
+	status, err := erase(order)
 	if err != nil {
 		return home.Explain(err)
 	}
+	return conclude(cmd, home, order, status, patience)
+}
+
+// conclude shows what an order has erased, and fails if any claims are left.
+func conclude(
+	cmd *cobra.Command, home *cli.Client, order client.ErasureOrder, status *client.ErasureStatus,
+	patience time.Duration,
+) error {
 	if err := summarise(cmd, order, status); err != nil {
 		return err
 	}
