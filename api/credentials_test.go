@@ -16,7 +16,7 @@ func TestCredentialsOfARemovedMember(t *testing.T) {
 	member, hook := "/orgs/"+w.id+"/members/"+ben.account(), `{"url":"`+w.receiver.URL+`"}`
 	annas, bens := w.newIssuer(accounts.RoleOwner, "Shop"), w.newIssuer(accounts.RoleAdmin, "News")
 	keys := "/issuers/" + annas.id + "/api-keys"
-	direct := decoded[client.FreshAPIKey](t, ben.send("POST", keys, `{"label":"his"}`))
+	direct := decoded[client.FreshAPIKey](t, ben.send("POST", keys, `{"label":"his","scopes":["manage"]}`))
 	child := decoded[client.FreshAPIKey](t, w.post(t, keys, `{"label":"of his key"}`, "x-api-key", direct.Secret))
 	_, spare := annas.newAPIKey(t, "lookup")
 	replaced := decoded[client.FreshAPIKey](t, ben.send("POST", keys+"/"+spare+"/rotate", ""))

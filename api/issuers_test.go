@@ -179,7 +179,7 @@ func TestAPIKeyRoutes(t *testing.T) {
 		status     int
 		want       string
 	}{
-		{"for all", `{"label":"all"}`, 201, `"scopes":["lookup","write","manage"]`},
+		{"without scopes", `{"label":"usual"}`, 201, `"scopes":["lookup","write"]`},
 		{"for look-ups, for a while", `{"label":"some","scopes":["lookup"],"expires":"2026-12-01T00:00:00Z"}`, 201, `"expiresAt":"2026-12-01T00:00:00.000Z"`},
 		{"for nothing", `{"label":"none","scopes":[]}`, 400, "scope"},
 		{"for what there is not", `{"label":"x","scopes":["admin"]}`, 400, "scope"},

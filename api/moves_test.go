@@ -83,6 +83,22 @@ func TestOnlyOwnersMoveIssuers(t *testing.T) {
 	w.mailed([]string{"dan"}, "dan@example.org", "brought", shop.id, "verified domain: ", "API keys: 1", "Webhooks: 1")
 }
 
+func TestATeamLeavesNoKeyThatNobodyCanRevoke(t *testing.T) {
+	w := newTeam(t)
+	anna, team := w.members[accounts.RoleOwner], "/orgs/"+w.id
+	created := anna.send("POST", "/issuers", encoded(object{"name": "Shop", "organisation": w.id, "apiKey": false}))
+	shop := decoded[client.NewIssuer](t, created).ID
+	keys := "/issuers/" + shop + "/api-keys"
+	if page := anna.send("GET", "/portal/api-keys?issuer="+shop, "").Body.String(); strings.Contains(page, "<bdi>first") {
+		t.Error("the page lists a key that the shop has never had")
+	}
+	server := decoded[client.FreshAPIKey](t, anna.send("POST", keys, `{"label":"server","scopes":["send"]}`))
+	expect(t, anna.send("DELETE", team+"/issuers/"+shop, ""), 409, shop)
+	expect(t, anna.send("DELETE", team, ""), 409, shop)
+	expect(t, anna.send("DELETE", keys+"/"+server.Key.ID, ""), 200, "")
+	expect(t, anna.send("DELETE", team, ""), 200, w.id)
+}
+
 func TestOwnersHearOfIssuersReleasedByDeletion(t *testing.T) {
 	w := newTeam(t)
 	anna := w.members[accounts.RoleOwner]

@@ -52,7 +52,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
 	w.adopt(news)
 	// Keys from before the move, and those that they create, would not act for the organisation.
-	news.apiKey = members(t, owner.send("POST", "/issuers/"+news.id+"/api-keys", `{"label":"x"}`))["apiKey"].(string)
+	news.apiKey = members(t, owner.send("POST", "/issuers/"+news.id+"/api-keys", `{"label":"x","scopes":["manage"]}`))["apiKey"].(string)
 	shop := &seller{news, "boots.example"}
 	refused, scopes := w.refusedKeys(t, news), []asker{}
 	for _, scope := range hosted.Scopes() {

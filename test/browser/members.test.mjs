@@ -50,7 +50,7 @@ test("removing a member leaves the choice of API keys to the owner, who can also
   await logIn(admin, email);
   await post(admin, `/orgs/${team}/invitations/answer`, { accept: true });
   await post(admin, `/issuers/${issuer}/api-keys`, { label: "press" });
-  const laptop = await post(admin, `/issuers/${issuer}/api-keys`, { label: "laptop" });
+  const laptop = await post(admin, `/issuers/${issuer}/api-keys`, { label: "laptop", scopes: ["write", "manage"] });
   writeFileSync(`${files}/laptop.key`, laptop.apiKey, { mode: 0o600 });
   mir("issuer", "new", "--issuer", issuer, "--api-key-file", "laptop.key"); // a signing key without an owner
   const second = await post(owner, "/issuers", { name: "Maps", organisation: team });

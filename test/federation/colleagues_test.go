@@ -109,7 +109,7 @@ func eventKeyOf(m *moving, keys client.EventKeys) []byte {
 // newProgram returns a client with a new API key of the team.
 func (g *guardedTeam) newProgram() *client.Client {
 	var key struct{ APIKey string }
-	g.owner.send("POST", g.path("/api-keys"), jsonObject{"label": "desk"}, &key)
+	g.owner.send("POST", g.path("/api-keys"), jsonObject{"label": "desk", "scopes": []string{"lookup", "write", "manage"}}, &key)
 	return g.m.Client(oldHome).WithAPIKey(key.APIKey)
 }
 

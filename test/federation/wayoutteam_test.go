@@ -40,8 +40,8 @@ func (m *moving) newLeavingTeam(domain string) *leavingTeam {
 	}
 	l.createTeam()
 	l.createSigningKeys()
-	l.admin.send("POST", l.path("/api-keys"), jsonObject{"label": "laptop"}, &l.laptop)
-	l.admin.send("POST", l.path("/api-keys"), jsonObject{"label": "server"}, &l.server)
+	l.admin.send("POST", l.path("/api-keys"), jsonObject{"label": "laptop", "scopes": []string{"lookup", "write", "manage"}}, &l.laptop)
+	l.admin.send("POST", l.path("/api-keys"), jsonObject{"label": "server", "scopes": []string{"lookup", "write", "manage"}}, &l.server)
 	webhook, err := l.home.WithAPIKey(l.laptop.Secret).AddWebhook(m.t.Context(), l.startReceiver(), nil, true)
 	m.Must(err)
 	l.webhook = webhook.ID

@@ -21,8 +21,15 @@ import (
 func (a *Authenticator) Own(
 	status int, action hosted.Action, spend Charge, do func(c *gin.Context, id string) (any, error),
 ) wire.Handler {
+	return a.OwnWith(hosted.ScopeManage, status, action, spend, do)
+}
+
+// OwnWith is [Authenticator.Own] for a request that needs only a part of the scope "manage".
+func (a *Authenticator) OwnWith(
+	scope hosted.Scope, status int, action hosted.Action, spend Charge, do func(c *gin.Context, id string) (any, error),
+) wire.Handler {
 	return func(c *gin.Context) error {
-		id, err := a.ownIssuer(c, spend)
+		id, err := a.ownIssuer(c, scope, spend)
 		if err != nil {
 			return err
 		}
@@ -37,7 +44,7 @@ func (a *Authenticator) Own(
 	}
 }
 
-func (a *Authenticator) ownIssuer(c *gin.Context, spend Charge) (id string, err error) {
+func (a *Authenticator) ownIssuer(c *gin.Context, scope hosted.Scope, spend Charge) (id string, err error) {
 	if id, err = wire.IssuerParameter(c); err != nil {
 		return "", err
 	}
@@ -50,12 +57,12 @@ func (a *Authenticator) ownIssuer(c *gin.Context, spend Charge) (id string, err 
 	sensitive := !wire.Reads(c.Request.Method) && !a.Wire.RouteOf(c).Routine
 	caller, member, err := a.memberCaller(c, id, sensitive)
 	if !member {
-		caller, err = a.CallerFor(c, hosted.ScopeManage)
+		caller, err = a.CallerFor(c, scope)
 	}
 	if err != nil {
 		return "", err
 	}
-	if err := organisation.MayManage(&caller, id); err != nil {
+	if err := organisation.MayManage(&caller, id, scope); err != nil {
 		return "", err
 	}
 	c.Request = c.Request.WithContext(hosted.WithCaller(c.Request.Context(), caller))

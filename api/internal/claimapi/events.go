@@ -26,7 +26,7 @@ func (a *API) sendEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	caller, err := a.Auth.CallerFor(c, hosted.ScopeEvents)
+	caller, err := a.Auth.CallerFor(c, hosted.ScopeSend)
 	if err != nil {
 		return err
 	}

@@ -34,7 +34,7 @@ func (a *API) Routes() []wire.Route {
 			Deadline: a.Limit.Work.Deadline},
 		{Pattern: "POST /issuers/:issuerId/events/erase", Pays: budget.Protected, Budget: a.Limit.Submit,
 			Deadline: a.Limit.Work.Deadline, Body: wire.MaxClaimBody, Category: audit.Configuration,
-			Handle: a.Auth.Own(http.StatusCreated, hosted.ActionErase, a.Auth.ChargeWrite, a.request)},
+			Handle: a.Auth.OwnWith(hosted.ScopeErase, http.StatusCreated, hosted.ActionErase, a.Auth.ChargeWrite, a.request)},
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxScopes = 8
+	maxScopes = 16
 	// labelHint is an example of a request for an API key.
 	labelHint  = `send {"label":"…"}, optionally with "scopes" and "expires"`
 	rotateHint = `send an empty body, or {"overlapSeconds":86400} to keep the old key working for another day`
@@ -55,9 +55,9 @@ type NewAPIKey struct {
 	Expires time.Time
 }
 
-// DecodeNewAPIKey parses a request for an API key. Without scopes it has the usual ones.
+// DecodeNewAPIKey parses a request for an API key. Without scopes it has the unnamed ones.
 // further are the members that only one route takes.
-func DecodeNewAPIKey(document []byte, further ...wire.Slot) (k NewAPIKey, err error) {
+func DecodeNewAPIKey(document []byte, unnamed []hosted.Scope, further ...wire.Slot) (k NewAPIKey, err error) {
 	var scopes []string
 	err = wire.ReadShape(document, wire.IssuerLimits, labelHint, append(wire.Shape{
 		{Name: "label", Required: true, Take: wire.TakeText(&k.Label)},
@@ -68,7 +68,7 @@ func DecodeNewAPIKey(document []byte, further ...wire.Slot) (k NewAPIKey, err er
 		k.Scopes = append(k.Scopes, hosted.Scope(scope))
 	}
 	if scopes == nil {
-		k.Scopes = hosted.UsualScopes()
+		k.Scopes = unnamed
 	}
 	return k, err
 }
@@ -77,7 +77,8 @@ func DecodeNewAPIKey(document []byte, further ...wire.Slot) (k NewAPIKey, err er
 func (a *API) createAPIKey(c *gin.Context, id string) (any, error) {
 	var predecessor string
 	k, err := wire.DecodeBody(a.Wire, c, func(document []byte) (NewAPIKey, error) {
-		return DecodeNewAPIKey(document, wire.Slot{Name: "succeeds", Take: wire.TakeText(&predecessor)})
+		return DecodeNewAPIKey(document, hosted.UsualScopes(),
+			wire.Slot{Name: "succeeds", Take: wire.TakeText(&predecessor)})
 	})
 	if err != nil {
 		return nil, err

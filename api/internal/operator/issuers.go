@@ -134,7 +134,7 @@ func (a *API) adminAPIKey(r *http.Request, id string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	k, err := issuerapi.DecodeNewAPIKey(body)
+	k, err := issuerapi.DecodeNewAPIKey(body, hosted.OwnerScopes())
 	if err != nil {
 		return nil, err
 	}

@@ -115,7 +115,7 @@ func (d *desk) joinOrganisation() {
 	post("/orgs", map[string]string{"name": "Shop"}, &organisation)
 	post("/orgs/"+organisation.ID+"/issuers", nil, nil)
 	var made client.FreshAPIKey
-	post("/issuers/"+d.values["ISSUER"]+"/api-keys", map[string]string{"label": "team"}, &made)
+	post("/issuers/"+d.values["ISSUER"]+"/api-keys", map[string]any{"label": "team", "scopes": []string{"lookup", "write", "manage"}}, &made)
 	d.write("team.key", made.Secret)
 }
 

@@ -1,6 +1,6 @@
 // The page of an account. The node writes all that it shows; this does what its buttons say.
 import { say } from "../../js/dom.js";
-import { define, leave } from "./actions.js";
+import { define, leave, release } from "./actions.js";
 import { addPasskey, ask, download, element, hasPasskeys, text } from "./common.js";
 import "./passkeys.js";
 
@@ -89,7 +89,7 @@ define({
     await leave("/login#deleted");
   },
   "end-organisation": async (id) => {
-    await ask("DELETE", `/orgs/${id}`);
+    await release(`/orgs/${id}`);
     return text("do.team.deleted");
   },
 });

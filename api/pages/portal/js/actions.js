@@ -104,6 +104,20 @@ export const leave = (path) => {
 };
 
 /**
+ * Releases signers from a team. If one would keep API keys that nobody can revoke, this leads to those keys.
+ * @param {string} path
+ */
+export async function release(path) {
+  try {
+    await ask("DELETE", path);
+  } catch (error) {
+    const unmanaged = error instanceof Refusal && error.status === 409 && error.body.error?.match(/issuer_\w+/);
+    if (!unmanaged) throw error;
+    await leave(`/portal/api-keys?issuer=${unmanaged[0]}#unmanaged`);
+  }
+}
+
+/**
  * Does some work, and does it again once the person has confirmed that it is them.
  * @template T @param {() => Promise<T>} work
  */

@@ -6,8 +6,11 @@ import { ask, element, text } from "./common.js";
 /** The ID of the customer whose history is shown. It is sent in bodies only, so that no address has it. */
 let userExternalId = "";
 
-/** @param {string} time */
-const day = (time) => new Date(time).toLocaleDateString(document.documentElement.lang, { dateStyle: "medium" });
+/** Shared counts have only days, as midnight UTC, which must not become the day before. @param {string} time */
+function day(time) {
+  const timeZone = Date.parse(time) % 86_400_000 === 0 ? "UTC" : undefined;
+  return new Date(time).toLocaleDateString(document.documentElement.lang, { dateStyle: "medium", timeZone });
+}
 
 /** @typedef {import("../../js/mir/api.js").History} History */
 

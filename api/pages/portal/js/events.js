@@ -60,10 +60,21 @@ async function erase(asked) {
   return said.join(" ");
 }
 
+const when = element("[name=occurredAt]", HTMLInputElement);
+let proposedTime = "";
+
+/** Sets the time of the single event to now, unless the person has changed it. */
+function keepTimeCurrent() {
+  if (proposedTime && when.value !== proposedTime) return;
+  when.value = nodeTime().toLocaleString("sv").replace(" ", "T"); // yyyy-mm-dd hh:mm:ss
+  proposedTime = when.value;
+}
+
 define({
   "send-list": sendList,
   erase: (_, __, asked) => erase(asked),
   async "send-event"(_, __, one) {
+    keepTimeCurrent();
     // As a run, a mistyped event can be undone without erasing its user.
     const { duplicate } = await ask("POST", "/events", membersOf(one), runHeaders(newRunId(), text("do.event.source")));
     return text(duplicate ? "do.event.known" : "do.event.made");
@@ -80,4 +91,5 @@ define({
 });
 
 onFiles((files) => run(element("button", undefined, form), () => open(files)));
-element("[name=occurredAt]", HTMLInputElement).value = nodeTime().toLocaleString("sv").replace(" ", "T"); // yyyy-mm-dd hh:mm:ss
+when.form?.addEventListener("focusin", keepTimeCurrent);
+keepTimeCurrent();

@@ -1,6 +1,6 @@
 // What all pages of the portal do: send their forms, make issuers, and look for DNS records.
 import "../../js/copy.js";
-import { choice, define, leave, refresh } from "./actions.js";
+import { choice, define, leave, refresh, release } from "./actions.js";
 import { ask, element, issuer, sentence, text } from "./common.js";
 
 /** Returns a form as the members of a request, without the empty ones. @param {HTMLFormElement} form */
@@ -49,7 +49,6 @@ function stateOfRecords(key, domain) {
 define({
   async send(request, _, form) {
     const [method, path] = request.split(" "), members = membersOf(form);
-    // The node takes none for the usual ones, which can manage.
     if (String(members.scopes) === "") throw new Error(text("do.scopes"));
     const answer = await ask(method, path, method === "DELETE" ? undefined : members);
     form.reset();
@@ -69,7 +68,7 @@ define({
     await leave(`/portal?issuer=${adopted}`);
   },
   async "release-issuer"(path) {
-    await ask("DELETE", path);
+    await release(path);
     await leave("/account");
   },
   async "remove-member"(path) {

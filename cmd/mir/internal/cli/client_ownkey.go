@@ -76,16 +76,16 @@ func (c *Client) ownKeyOrWarning() (*client.OwnAPIKey, error) {
 	return nil, nil //nolint:nilnil // as with OwnKey
 }
 
-// HasScope reports whether the client's API key has a scope, and whether the node has said so. It is
-// for choosing a hint, so it does not wait for a busy node.
-func (c *Client) HasScope(scope string) (has, known bool) {
+// HasScope reports whether the client's API key has one of some scopes, and whether the node has said
+// so. It is for choosing a hint, so it does not wait for a busy node.
+func (c *Client) HasScope(scopes ...string) (has, known bool) {
 	impatient := *c
 	impatient.Patience = 0
 	key, err := impatient.OwnKey()
 	if err != nil || key == nil {
 		return false, false
 	}
-	return slices.Contains(key.Scopes, scope), true
+	return slices.ContainsFunc(scopes, func(scope string) bool { return slices.Contains(key.Scopes, scope) }), true
 }
 
 // judgeKey decides whether the hint of a refusal may repeat the user's --api-key-file. The commands below

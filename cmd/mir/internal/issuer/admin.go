@@ -30,7 +30,7 @@ func NewAdminIssuerCommand() *cobra.Command {
 				Use:   "new ISSUER-ID --label TEXT",
 				Short: "Create an API key for an issuer, for example after it has lost its own",
 				Args:  cobra.ExactArgs(1),
-			}, asOperator, cli.AddOperatorFlag),
+			}, asOperator, cli.AddOperatorFlag, "lookup, write, manage"),
 			newAPIKeyRevokeCommand(&cobra.Command{
 				Use:   "revoke ISSUER-ID KEY-ID",
 				Short: "Revoke an API key of an issuer",

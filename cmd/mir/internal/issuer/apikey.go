@@ -33,7 +33,7 @@ func newAPIKeyCommand() *cobra.Command {
 			Use:   "new --label TEXT",
 			Short: "Create another API key; it is shown once",
 			Args:  cobra.NoArgs,
-		}, atHome, AddIssuerFlags),
+		}, atHome, AddIssuerFlags, "lookup, write"),
 		newAPIKeyListCommand(), newAPIKeyRotateCommand(), newAPIKeyUseCommand(), revoke)
 }
 
@@ -130,16 +130,19 @@ func apiKeyPath(issuer, id string) (string, error) {
 	return issuer + "/api-keys/" + url.PathEscape(id), nil
 }
 
+// allScopes returns the scopes that together allow everything. Homes of every release know them.
 func allScopes() []string {
 	return []string{"lookup", "write", "manage", "claims", "events", "history", "audit"}
 }
 
-// newAPIKeyNewCommand completes a command that creates an API key.
-func newAPIKeyNewCommand(cmd *cobra.Command, connect connection, addFlags func(*cobra.Command)) *cobra.Command {
+// newAPIKeyNewCommand completes a command that creates an API key. unnamed has the home's default scopes.
+func newAPIKeyNewCommand(
+	cmd *cobra.Command, connect connection, addFlags func(*cobra.Command), unnamed string,
+) *cobra.Command {
 	var draft client.NewAPIKey
 	var expires, out string
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		known := allScopes()
+		known := append(allScopes(), "send", "erase")
 		for _, scope := range draft.Scopes {
 			if !slices.Contains(known, scope) {
 				return cli.WithHint(fmt.Sprintf("--scope %q is not a scope", scope),
@@ -165,8 +168,9 @@ func newAPIKeyNewCommand(cmd *cobra.Command, connect connection, addFlags func(*
 	addFlags(cmd)
 	cmd.Flags().StringVar(&draft.Label, "label", "", "what the key is for, so that you can tell it from the others")
 	cmd.Flags().StringSliceVar(&draft.Scopes, "scope", nil,
-		"what it may do: lookup (many at once), write (assert, revoke, edit), manage (keys, domain), claims (submit "+
-			"them where only partners may), events, history, audit; may be repeated (default: lookup, write, manage)")
+		"what it may do: lookup (many at once), write (assert, revoke, edit), send (events), events (send and list), "+
+			"history, erase, audit, claims (submit them where only partners may), manage (all keys, secrets, the "+
+			"domain, and erase); may be repeated (default: "+unnamed+")")
 	cmd.Flags().StringVar(&expires, "expires", "", "when it expires, or its last day (default: never)")
 	cmd.Flags().StringVar(&out, "out", "", outUsage)
 	cli.RequireFlags(cmd, "label")
@@ -302,8 +306,9 @@ func checkNotLast(cmd *cobra.Command, home *cli.Client, issuer, id string) error
 		return nil
 	}
 	return cli.WithHint(id+" is the last API key that can manage the issuer",
-		"Create another one first: mir issuer api-key new --label TEXT --out FILE. With --"+cli.FlagYes+
-			" it is revoked, and only the operator of the node can create another: mir admin issuer api-key new.")
+		"Create another one first: mir issuer api-key new --label TEXT --scope manage --out FILE. With --"+
+			cli.FlagYes+" it is revoked, and only the operator of the node can create another: mir admin issuer "+
+			"api-key new.")
 }
 
 // newAPIKeyRevokeCommand completes a command that revokes an API key.

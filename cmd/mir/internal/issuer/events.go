@@ -169,10 +169,10 @@ func withSendingKey(home *cli.Client, next string) string {
 	if !strings.Contains(next, send) {
 		return next
 	}
-	if sends, known := home.HasScope("events"); sends || !known {
+	if sends, known := home.HasScope("send", "events"); sends || !known {
 		return next
 	}
-	return "create an API key that can send events with `mir issuer api-key new --label server --scope events --out " +
+	return "create an API key that can send events with `mir issuer api-key new --label server --scope send --out " +
 		"server.key`, and then " + strings.Replace(next, send, "`mir events send --api-key-file server.key FILE`", 1)
 }
 

@@ -3,6 +3,7 @@ package organisation
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
@@ -20,19 +21,12 @@ func (r *Rules) CreateIssuer(
 		return client.NewIssuer{}, err
 	}
 	ctx = hosted.WithCaller(ctx, hosted.Caller{Account: s.Account})
-	issuer, secret, err := r.Hosted.CreateFor(ctx, organisation, name)
+	issuer, secret, err := r.Hosted.CreateFor(ctx, organisation, name, withAPIKey)
 	if err != nil {
 		return client.NewIssuer{}, err
 	}
 	if err := r.Accounts.BeginSetUp(s, issuer.Record.ID); err != nil { // its first key then causes an alert
 		r.Logger.Warn("cannot note which session has created an issuer", "issuer", issuer.Record.ID, "error", err)
-	}
-	if !withAPIKey {
-		// If this fails, the issuer is left with a key whose secret nobody has ever seen.
-		secret = ""
-		if err := r.Hosted.RevokeAPIKey(ctx, issuer.Record.ID, issuer.APIKeys[0].ID); err != nil {
-			r.Logger.Warn("cannot revoke a new issuer's unused API key", "issuer", issuer.Record.ID, "error", err)
-		}
 	}
 	return client.NewIssuer{
 		ID: issuer.Record.ID, Name: issuer.Record.Name, Status: string(issuer.Record.Status),
@@ -74,6 +68,9 @@ func (r *Rules) Release(ctx context.Context, s *accounts.Session, organisation, 
 	if r.Hosted.OrganisationOf(issuer) != organisation {
 		return refusal.New(refusal.NotFound, "GET /orgs/{orgId} lists them", "the organisation has no such issuer")
 	}
+	if err := r.checkManaged(ctx, issuer); err != nil {
+		return err
+	}
 	return r.move(ctx, s, organisation, issuer, "")
 }
 
@@ -87,11 +84,29 @@ func (r *Rules) Delete(ctx context.Context, s *accounts.Session, organisation st
 		return err
 	}
 	for _, issuer := range r.IssuersOf(organisation) {
+		if err := r.checkManaged(ctx, issuer); err != nil {
+			return err
+		}
+	}
+	for _, issuer := range r.IssuersOf(organisation) {
 		if err := r.move(ctx, s, organisation, issuer, ""); err != nil {
 			return err
 		}
 	}
 	return r.Accounts.DeleteOrganisation(s, organisation)
+}
+
+// checkManaged refuses to let an issuer go whose API keys would go on working without anybody who can revoke them.
+func (r *Rules) checkManaged(ctx context.Context, issuer string) error {
+	keys, err := r.Hosted.APIKeys(ctx, issuer)
+	now := r.Now()
+	keys = slices.DeleteFunc(keys, func(k hosted.APIKey) bool { return !k.Expires.IsZero() && !now.Before(k.Expires) })
+	manages := func(k hosted.APIKey) bool { return slices.Contains(k.Scopes, hosted.ScopeManage) }
+	if err != nil || len(keys) == 0 || slices.ContainsFunc(keys, manages) {
+		return err
+	}
+	return refusal.New(refusal.Conflict, "revoke its API keys, or create one with the scope manage",
+		"%s would keep working API keys that nobody can revoke", issuer)
 }
 
 // ReleaseAll releases the issuers of an organisation that has ended with its last member, so there

@@ -41,7 +41,9 @@ type Issuers interface {
 
 // Ownership says which organisation each issuer belongs to.
 type Ownership interface {
-	CreateFor(ctx context.Context, organisation, name string) (issuer hosted.Issuer, secret string, err error)
+	CreateFor(
+		ctx context.Context, organisation, name string, withAPIKey bool,
+	) (issuer hosted.Issuer, secret string, err error)
 	SetOrganisation(ctx context.Context, id, organisation string) error
 	OfOrganisation(organisation string) []string
 	OrganisationOf(id string) string
@@ -167,10 +169,10 @@ func (r *Rules) ActFor(ctx context.Context, s *accounts.Session, issuer string) 
 	return caller, nil
 }
 
-// MayManage refuses a caller that may not manage an issuer: a person who is only a member, or the
-// API key of another issuer. The scope of an API key is checked when the key is authenticated.
-func MayManage(caller *hosted.Caller, issuer string) error {
-	if !caller.Has(hosted.ScopeManage) {
+// MayManage refuses a caller that may not do a manager's job with this scope for an issuer: a person who is only
+// a member, or the API key of another issuer. The scope of an API key is checked when the key is authenticated.
+func MayManage(caller *hosted.Caller, issuer string, scope hosted.Scope) error {
+	if !caller.Has(scope) {
 		return ErrOnlyMember
 	}
 	return MayActFor(caller, issuer)

@@ -16,29 +16,6 @@ import (
 	"mirnode/protocol"
 )
 
-// Scope is what an API key may be used for.
-type Scope string
-
-// The scopes.
-const (
-	ScopeLookup Scope = "lookup" // look up many files at once
-	ScopeWrite  Scope = "write"  // make, revoke, supersede and edit assertions
-	ScopeManage Scope = "manage" // keys, domains, API keys
-	// Keys have those below only if they were asked for.
-	ScopeClaims  Scope = "claims"  // submit claims to a node that takes them from partners alone
-	ScopeEvents  Scope = "events"  // send events, from which the node makes claims
-	ScopeHistory Scope = "history" // read what the issuer sent, ask for histories, invite people to link
-	ScopeAudit   Scope = "audit"   // read the access log and the feed
-)
-
-// Scopes returns all scopes, and UsualScopes those of an API key for which none were named.
-func Scopes() []Scope { return slices.Concat(UsualScopes(), furtherScopes) }
-
-// UsualScopes returns the scopes of an API key for which none were named.
-func UsualScopes() []Scope { return []Scope{ScopeLookup, ScopeWrite, ScopeManage} }
-
-var furtherScopes = []Scope{ScopeClaims, ScopeEvents, ScopeHistory, ScopeAudit}
-
 const (
 	maxLabel = 100 // characters
 	// shortestLife is the shortest time until a new key expires, so that a clock that is slightly
@@ -80,25 +57,6 @@ func (c Caller) Maker() string {
 		return cmp.Or(c.firstKey, c.KeyID)
 	}
 	return c.Account
-}
-
-// Has reports whether the key has the scope.
-func (c Caller) Has(s Scope) bool { return slices.Contains(c.Scopes, s) }
-
-// Need returns nil if the key has the scope, or else a refusal of kind Forbidden.
-func (c Caller) Need(s Scope) error {
-	if c.Has(s) {
-		return nil
-	}
-	if !IsKeyID(c.KeyID) { // a session of a person
-		return refusal.New(refusal.Forbidden, "ask an admin or an owner",
-			"your role in the organisation does not allow this")
-	}
-	hint := `use another of the issuer's keys, or create one with this scope: POST /issuers/%s/api-keys with ` +
-		`{"label":"…","scopes":["%s"]}`
-	return refusal.New(refusal.Forbidden, fmt.Sprintf(hint, c.Issuer, s),
-		"the API key %s is not allowed to do this: it lacks the scope %s",
-		c.KeyID, s)
 }
 
 // APIKey describes an API key. The key itself is returned only when it is made.
@@ -382,14 +340,6 @@ func checkKey(label string, scopes []Scope, expires, now time.Time) ([]Scope, er
 		}
 	}
 	return slices.DeleteFunc(Scopes(), func(s Scope) bool { return !slices.Contains(scopes, s) }), nil
-}
-
-func scopeNames() string {
-	var names []string
-	for _, s := range Scopes() {
-		names = append(names, string(s))
-	}
-	return strings.Join(names, ", ")
 }
 
 // RotateAPIKey replaces an API key by another with the same label, scopes and expiry. The old one

@@ -16,13 +16,13 @@ import (
 func TestCreatorsAndLimitsOutlastARestart(t *testing.T) {
 	f := newFakes(t)
 	h := f.open(t)
-	issuer, old, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: "acc_1"}), press, "News")
+	issuer, old, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: "acc_1"}), press, "News", true)
 	if err != nil {
 		t.Fatal(err)
 	}
 	id := issuer.Record.ID
 	err = errors.Join(h.SetOrganisation(t.Context(), id, ""), h.SetOrganisation(t.Context(), id, press))
-	fresh, _, failed := h.GiveAPIKey(t.Context(), id, "", hosted.UsualScopes(), time.Time{})
+	fresh, _, failed := h.GiveAPIKey(t.Context(), id, "", hosted.OwnerScopes(), time.Time{})
 	if err := errors.Join(err, failed); err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func TestEndedKeysOutlastARestart(t *testing.T) {
 	id, live := create(t, h, "News")
 	var revoked []string
 	for range 101 {
-		secret, key, err := h.GiveAPIKey(t.Context(), id, "Till", hosted.UsualScopes(), time.Time{})
+		secret, key, err := h.GiveAPIKey(t.Context(), id, "Till", hosted.OwnerScopes(), time.Time{})
 		if err := errors.Join(err, h.RevokeAPIKey(t.Context(), id, key.ID)); err != nil {
 			t.Fatal(err)
 		}
@@ -82,7 +82,7 @@ func TestIssuersCountAgainstTheirCreator(t *testing.T) {
 	small := func(o *hosted.Options) { o.Policy.PerOrganisation = 1 }
 	h := f.open(t, small)
 	createAs := func(account string) (string, error) {
-		issuer, _, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: account}), press, "News")
+		issuer, _, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: account}), press, "News", true)
 		if err != nil {
 			return "", err
 		}

@@ -46,13 +46,13 @@ type Issuer struct {
 }
 
 // Create makes an issuer, UNVERIFIED and without signing keys, and returns a first API key with the
-// usual scopes. Errors are a refusal (Invalid for the name, Forbidden if there are too many issuers) and
+// owner's scopes. Errors are a refusal (Invalid for the name, Forbidden if there are too many issuers) and
 // those of the store.
 func (h *Issuers) Create(ctx context.Context, name string) (Issuer, string, error) {
-	return h.create(ctx, "", name)
+	return h.create(ctx, "", name, true)
 }
 
-func (h *Issuers) create(ctx context.Context, organisation, name string) (Issuer, string, error) {
+func (h *Issuers) create(ctx context.Context, organisation, name string, withAPIKey bool) (Issuer, string, error) {
 	if err := checkName(name); err != nil {
 		return Issuer{}, "", err
 	}
@@ -76,11 +76,14 @@ func (h *Issuers) create(ctx context.Context, organisation, name string) (Issuer
 	if err != nil {
 		return Issuer{}, "", asRefusal(err)
 	}
-	secret, key := h.newKey("first", UsualScopes(), time.Time{}, now)
-	key.CreatedBy = creatorOf(ctx)
-	issuer := newHostedIssuer(record.ID, &document{
-		Created: now, CreatedBy: key.CreatedBy, Organisation: organisation, APIKeys: []storedKey{key},
-	})
+	first, secret := &document{Created: now, CreatedBy: creatorOf(ctx), Organisation: organisation}, ""
+	if withAPIKey {
+		var key storedKey
+		secret, key = h.newKey("first", OwnerScopes(), time.Time{}, now)
+		key.CreatedBy = first.CreatedBy
+		first.APIKeys = []storedKey{key}
+	}
+	issuer := newHostedIssuer(record.ID, first)
 	issuer.setSummary(record)
 	if err := h.write(context.WithoutCancel(ctx), issuer, record); err != nil {
 		return Issuer{}, "", err

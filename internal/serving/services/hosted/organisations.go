@@ -34,11 +34,11 @@ func checkOrganisation(id string) error {
 // The account of the context's caller may create five times as many in all its organisations.
 // Further errors are a refusal for the organisation's ID (Invalid) and for one issuer too many
 // (Forbidden).
-func (h *Issuers) CreateFor(ctx context.Context, organisation, name string) (Issuer, string, error) {
+func (h *Issuers) CreateFor(ctx context.Context, organisation, name string, withAPIKey bool) (Issuer, string, error) {
 	if err := checkOrganisation(organisation); err != nil {
 		return Issuer{}, "", err
 	}
-	return h.create(ctx, organisation, name)
+	return h.create(ctx, organisation, name, withAPIKey)
 }
 
 // checkRoom refuses one issuer too many, of this node or of an organisation.

@@ -34,16 +34,16 @@ func TestOrganisations(t *testing.T) {
 
 	var made []string
 	for range 2 {
-		issuer, _, err := h.CreateFor(t.Context(), press, "News")
+		issuer, _, err := h.CreateFor(t.Context(), press, "News", true)
 		if err != nil || issuer.Organisation != press {
 			t.Fatalf("CreateFor() = %+v, %v, want an issuer of the organisation", issuer, err)
 		}
 		made = append(made, issuer.Record.ID)
 	}
-	_, _, err := h.CreateFor(t.Context(), press, "News")
+	_, _, err := h.CreateFor(t.Context(), press, "News", true)
 	wantKind(t, "a third issuer", err, refusal.Forbidden)
 	for _, odd := range []string{"", "org_", strings.ToUpper(press), press + "0", made[0], press[:34] + "xy"} {
-		_, _, err := h.CreateFor(t.Context(), odd, "News")
+		_, _, err := h.CreateFor(t.Context(), odd, "News", true)
 		wantKind(t, odd, err, refusal.Invalid)
 	}
 

@@ -12,7 +12,7 @@ func TestPartnersThatSignedUpAreToldApart(t *testing.T) {
 	h := f.open(t)
 	shop, _ := create(t, h, "Shop")
 	f.verify(t, h, shop, "shop.example")
-	news, _, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: "acc_1"}), press, "News")
+	news, _, err := h.CreateFor(hosted.WithCaller(t.Context(), hosted.Caller{Account: "acc_1"}), press, "News", true)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func TestARestoreBringsBackNoAPIKey(t *testing.T) {
 	moved, _ := create(t, h, "Harbour Sport")
 	secrets, ids := map[string]string{}, map[string]string{}
 	for _, label := range []string{"revoked", "rotated", "overlapping"} {
-		secret, key, err := h.GiveAPIKey(ctx, id, label, hosted.UsualScopes(), time.Time{})
+		secret, key, err := h.GiveAPIKey(ctx, id, label, hosted.OwnerScopes(), time.Time{})
 		succeed(t, err)
 		secrets[label], ids[label] = secret, key.ID
 	}
