@@ -51,7 +51,7 @@ var answerTypes = map[string]any{
 	"reportWithEventKey":  client.Declaration{},
 	"exportEventKeys":     client.ExportedEventKeys{},
 	"importSubjectSecret": client.ImportedSecret{},
-	"exportSubjectSecret": client.SubjectSecret{},
+	"exportSubjectSecret": client.ExportedSecret{},
 
 	"domainKeys":  client.KeyReport{},
 	"logHeads":    client.LogStatuses{},

@@ -75,7 +75,7 @@ func TestErasedUsersTravelInPages(t *testing.T) {
 	last := encoded(map[string]any{"secret": secret, "erasedUsers": users[:2]})
 	answered(t, "the last page", shop.post(t, path+"import", last), 200)
 
-	var first, second client.SubjectSecret
+	var first, second client.ExportedSecret
 	must(t, json.Unmarshal(shop.post(t, path+"export", "").Body.Bytes(), &first))
 	must(t, json.Unmarshal(shop.post(t, path+"export", `{"cursor":"`+first.NextCursor+`"}`).Body.Bytes(), &second))
 	if len(first.ErasedUsers) != client.MaxErasedUsers || len(second.ErasedUsers) != 1 || second.NextCursor != "" {

@@ -60,6 +60,11 @@ type ImportedSecret struct {
 type SubjectSecret struct {
 	Domain string `json:"domain" answer:"required"`
 	Secret string `json:"secret" answer:"required"`
+}
+
+// ExportedSecret is a subject secret with what a shop takes to its next home.
+type ExportedSecret struct {
+	SubjectSecret
 	// ErasedUsers is a page of the users whom the domain has erased, and NextCursor asks for the next
 	// page. Earlier releases send neither.
 	ErasedUsers []ErasedUser `json:"erasedUsers,omitempty"`

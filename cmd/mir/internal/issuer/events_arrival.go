@@ -75,7 +75,7 @@ func (s *shopSetup) settleSecret(shop *shopFiles) error {
 }
 
 // importSaved waits for a later run unless the domain is verified, because the home would refuse it.
-func (s *shopSetup) importSaved(shop *shopFiles, saved *client.SubjectSecret) error {
+func (s *shopSetup) importSaved(shop *shopFiles, saved *client.ExportedSecret) error {
 	if !s.verified {
 		return nil
 	}

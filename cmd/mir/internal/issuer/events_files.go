@@ -82,15 +82,15 @@ func (f *shopFiles) write() error {
 }
 
 // secret returns the saved secret with its erased users. Its text is "" if none is saved.
-func (f *shopFiles) secret() (*client.SubjectSecret, error) {
+func (f *shopFiles) secret() (*client.ExportedSecret, error) {
 	if f.Secret == "" || !cli.Exists(f.secretFile()) {
-		return &client.SubjectSecret{}, nil
+		return &client.ExportedSecret{}, nil
 	}
 	return readSecret(f.cmd, f.secretFile())
 }
 
 // keep saves a secret as the shop's present one. An earlier secret stays in its own file.
-func (f *shopFiles) keep(s *client.SubjectSecret) error {
+func (f *shopFiles) keep(s *client.ExportedSecret) error {
 	file, err := f.id.keepSubjectSecret(f.Domain, s)
 	if err != nil || filepath.Base(file) == f.Secret {
 		return err
@@ -104,7 +104,7 @@ func (f *shopFiles) keep(s *client.SubjectSecret) error {
 }
 
 // keepSubjectSecret saves a domain's secret and its erased users, and returns the secret's file.
-func (id *Identity) keepSubjectSecret(domain string, s *client.SubjectSecret) (string, error) {
+func (id *Identity) keepSubjectSecret(domain string, s *client.ExportedSecret) (string, error) {
 	file, err := id.keepSecret(eventsFileName(domain), ".secret", []byte(s.Secret))
 	if err != nil {
 		return "", err

@@ -41,14 +41,14 @@ const (
 func secretPath(issuer string) string { return "/issuers/" + issuer + "/events/subject-secret" }
 
 // exportSecret returns the secret of a domain, or of the verified one for "", with all its erased users.
-func exportSecret(home *cli.Client, issuer, domain string) (*client.SubjectSecret, error) {
+func exportSecret(home *cli.Client, issuer, domain string) (*client.ExportedSecret, error) {
 	var erased []client.ErasedUser
 	order := struct {
 		Domain string `json:"domain,omitempty"`
 		Cursor string `json:"cursor,omitempty"`
 	}{Domain: domain}
 	for range maxErasedUsers / client.MaxErasedUsers {
-		page, _, err := cli.Send[client.SubjectSecret](home, http.MethodPost, secretPath(issuer)+"/export", order)
+		page, _, err := cli.Send[client.ExportedSecret](home, http.MethodPost, secretPath(issuer)+"/export", order)
 		if err != nil {
 			return nil, err
 		}
@@ -67,7 +67,7 @@ func exportSecret(home *cli.Client, issuer, domain string) (*client.SubjectSecre
 
 // importSecret sends the erased users first, because the home accepts events as soon as it has the secret.
 func importSecret(
-	home *cli.Client, issuer string, s *client.SubjectSecret,
+	home *cli.Client, issuer string, s *client.ExportedSecret,
 ) (_ *client.ImportedSecret, raw []byte, _ error) {
 	path := secretPath(issuer) + "/import"
 	for page := range slices.Chunk(s.ErasedUsers, client.MaxErasedUsers) {
@@ -80,13 +80,14 @@ func importSecret(
 }
 
 // readSecret reads a subject secret, and the erased users beside it.
-func readSecret(cmd *cobra.Command, file string) (*client.SubjectSecret, error) {
+func readSecret(cmd *cobra.Command, file string) (*client.ExportedSecret, error) {
 	data, err := cli.ReadInput(cmd, file, maxSubjectSecret)
 	if err != nil {
 		return nil, secret.File(err) // the argument may be the secret itself
 	}
 	cli.WarnOfReaders(cmd, file)
-	read := &client.SubjectSecret{Secret: strings.TrimRight(string(data), "\r\n")}
+	read := new(client.ExportedSecret)
+	read.Secret = strings.TrimRight(string(data), "\r\n")
 	if file != cli.StdinName && !secret.Fixed(file) {
 		read.ErasedUsers, err = readErased(file)
 	}
@@ -261,7 +262,7 @@ func runImportSecret(cmd *cobra.Command, file string) error {
 	return cli.Print(cmd, "imported for %s%s\n", cli.Printable(answer.Domain), with)
 }
 
-func keepImported(cmd *cobra.Command, id *Identity, name string, imported *client.SubjectSecret) error {
+func keepImported(cmd *cobra.Command, id *Identity, name string, imported *client.ExportedSecret) error {
 	domain, err := cli.DomainArgument(name) // it becomes part of a file's name
 	if err != nil {
 		return err

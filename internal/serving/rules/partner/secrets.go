@@ -75,7 +75,9 @@ func (e *Events) ImportSecret(ctx context.Context, issuer string, sent SecretImp
 // ExportSecret returns the subject secret of a domain, or of the issuer's present one for "", with a page
 // of its erased users. An issuer that has moved to another domain can still get the secret of the former
 // one, which is its own.
-func (e *Events) ExportSecret(ctx context.Context, issuer, domain, cursor string) (_ *client.SubjectSecret, err error) {
+func (e *Events) ExportSecret(
+	ctx context.Context, issuer, domain, cursor string,
+) (_ *client.ExportedSecret, err error) {
 	if e.Service == nil {
 		return nil, refusal.ErrNoHome
 	}
@@ -84,7 +86,7 @@ func (e *Events) ExportSecret(ctx context.Context, issuer, domain, cursor string
 			return nil, err
 		}
 	}
-	answer := &client.SubjectSecret{Domain: domain}
+	answer := &client.ExportedSecret{SubjectSecret: client.SubjectSecret{Domain: domain}}
 	if answer.Secret, err = e.Service.ExportSecret(issuer, domain); err != nil {
 		return nil, err
 	}
