@@ -24,6 +24,9 @@ func runJobsInGo(t *testing.T, s *shop, jobs []job) (results []any) {
 		if refusal, refused := errors.AsType[*client.Error](err); refused {
 			result = map[string]any{"failed": refusal.Status}
 		}
+		if errors.Is(err, client.ErrKept) {
+			result = map[string]any{"failed": "kept"}
+		}
 		results = append(results, result)
 	}
 	return results
@@ -60,7 +63,7 @@ func doInGo(t *testing.T, s *shop, j job) (any, error) {
 	case "linkStatus":
 		return c.LinkStatus(ctx, argumentOf[client.Person](t, j))
 	case "unlink":
-		return nil, only(c.Unlink(ctx, argumentOf[client.Person](t, j)))
+		return c.Unlink(ctx, argumentOf[client.Person](t, j))
 	case "erase":
 		return c.Erase(ctx, argumentOf[client.Person](t, j))
 	case "accessLog":

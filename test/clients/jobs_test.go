@@ -26,8 +26,9 @@ import (
 // A job is a row of testdata/jobs.json: one thing that a backend does with one call.
 //
 // In With and Want, {"times": N, "of": X} in a list stands for N elements. In a text, {n} is the position in
-// the nearest list, or 0, and {hash}, {claim} and {claimId} are the hash, the signed claim and the claim's ID
-// with that number. The shop has signed the file with hash number 0, and its user "regular" is linked.
+// the nearest list, or 0, and {hash}, {claim}, {claimId} and {subject} are the hash, the signed claim, and the
+// claim's ID and subject with that number. The shop has signed the file with hash number 0, and its user "regular"
+// is linked.
 type job struct {
 	Name string `json:"name"`
 	Call string `json:"call"`
@@ -45,7 +46,7 @@ type job struct {
 
 // A runner does the jobs in order, each with a new client. It returns a result for each, which must encode as
 // the API's JSON. Lists and pages become one array. An error becomes {"failed": STATUS} if it is a refusal,
-// and otherwise {"failed": "no answer"}.
+// {"failed": "kept"} if an erasure has left claims, and otherwise {"failed": "no answer"}.
 type runner func(t *testing.T, s *shop, jobs []job) []any
 
 // TestJobs holds our clients to one table of a backend's jobs, so that none can fall behind.
@@ -105,7 +106,8 @@ func readJobs(t *testing.T, s *shop) (jobs []job) {
 	s.nodes.Must(err, json.Unmarshal(table, &jobs))
 	claims := map[int]*protocol.Claim{}
 	fill := func(text string, n int) string {
-		text = strings.NewReplacer("{n}", strconv.Itoa(n), "{hash}", s.hash(n)).Replace(text)
+		subject := protocol.Subject(s.domain, strconv.Itoa(n))
+		text = strings.NewReplacer("{n}", strconv.Itoa(n), "{hash}", s.hash(n), "{subject}", subject).Replace(text)
 		if !strings.HasPrefix(text, "{claim") {
 			return text
 		}

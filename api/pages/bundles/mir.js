@@ -3037,9 +3037,11 @@ async function* inParts(items, size) {
   }
   if (part.length > 0) yield part;
 }
+var MAX_CURSORS = 1e4;
 async function* fromPages(read, cursor) {
   const used = /* @__PURE__ */ new Set();
   do {
+    if (used.size === MAX_CURSORS) used.clear();
     used.add(cursor);
     const { items, next } = await read(cursor);
     if (next && used.has(next)) throw new Error("something other than a node answered: it repeats an earlier page");
@@ -3120,6 +3122,14 @@ var NodeError = class extends Error {
     this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
     this.requestId = response.headers.get("X-Request-Id") ?? void 0;
     this.results = void 0;
+  }
+};
+var ClaimsKept = class extends Error {
+  /** @param {import("./api.js").ErasureStatus} erasure */
+  constructor(erasure) {
+    super(`public claims remain: the node could not erase ${erasure.kept} of them`);
+    this.name = "ClaimsKept";
+    this.erasure = erasure;
   }
 };
 function errorOf(response, answer) {
@@ -3571,6 +3581,7 @@ function get(path, values = {}) {
   return { method: "GET", path: path + (query && `?${query}`) };
 }
 var post = (path, body) => ({ method: "POST", path, body });
+var lookUpOne = (call, hash) => call.send(get("/assertions", { hash }), { assertions: ANY, artifactHash: hash });
 var subjectOf = (person) => Object(person).subject;
 function errorOfRevocation(result) {
   if (result.status < 300) return new Error("the assertion is still active, because the key is not anchored");
@@ -3687,19 +3698,23 @@ var Client = class _Client {
     return this.#call(options).send(get("/links/status", person), { subject: subjectOf(person) });
   }
   /**
-   * Ends a user's link, if there is one. A proxy may log the user's ID, as with `linkStatus`.
+   * Ends a user's link, and reports whether there was one. A proxy may log the user's ID, as with `linkStatus`.
    * @param {Person} person @param {CallOptions} [options]
    */
   async unlink(person, options) {
     const call = this.#call(options);
+    let wasLinked = false;
     await call.repeat(async () => {
       const { linked, id } = await call.once(get("/links/status", person), { subject: subjectOf(person) });
-      if (linked) await call.once({ method: "DELETE", path: pathOf2("links", id) }, { ended: id });
+      if (!linked) return;
+      wasLinked = true;
+      await call.once({ method: "DELETE", path: pathOf2("links", id) }, { ended: id });
     });
+    return wasLinked;
   }
   /**
-   * Erases a user's events, or up to 100 claims, permanently. Check `kept`, which counts the public claims that remain.
-   * After a repeat, the other counts leave out what the first attempt has erased.
+   * Erases a user's events, or up to 100 claims, permanently. It throws a ClaimsKept if public claims remain. Read
+   * the answer's `warning` too. After a repeat, the counts leave out what the first attempt has erased.
    * @param {import("./api.js").ErasureOrder} order
    * @param {CallOptions} [options]
    * @returns {Promise<import("./api.js").ErasureStatus>}
@@ -3707,7 +3722,9 @@ var Client = class _Client {
   async erase(order2, options) {
     const call = this.#call(options);
     const path = pathOf2("issuers", await this.#issuer(call), "events", "erase");
-    return call.send(post(path, order2), { erasureId: ANY, state: ANY });
+    const erasure = await call.send(post(path, order2), { erasureId: ANY, state: ANY });
+    if (erasure.kept > 0) throw new ClaimsKept(erasure);
+    return erasure;
   }
   /**
    * Returns the rows of your organisation's access log, by default the oldest first.
@@ -3745,14 +3762,19 @@ var Client = class _Client {
    * @param {string} hash @param {CallOptions} [options] @returns {Promise<import("./api.js").Lookup>}
    */
   async lookUp(hash, options) {
-    return this.#call(options).send(get("/assertions", { hash }), { assertions: ANY, artifactHash: hash });
+    return lookUpOne(this.#call(options), hash);
   }
   /**
-   * Lists the assertions about any number of files, with one result for each hash, in order. It needs the scope `lookup`.
+   * Lists the assertions about any number of files, with one result for each hash, in order. With an API key, which
+   * needs the scope `lookup`, it asks about 100 files in each request. Without one, it asks about one at a time.
    * @param {Many<string>} hashes @param {CallOptions} [options] @returns {Sequence<import("./api.js").LookupEntry>}
    */
   lookUpMany(hashes, options) {
-    return sequenceOf(lookupResults(this.#call(options), hashes));
+    const call = this.#call(options);
+    async function* oneAtATime() {
+      for await (const hash of hashes) yield lookUpOne(call, hash);
+    }
+    return sequenceOf(this.#connection.apiKey ? lookupResults(call, hashes) : oneAtATime());
   }
   /**
    * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
@@ -4001,6 +4023,7 @@ function plainSubject(domain, userId) {
 }
 export {
   CORE_TYPES,
+  ClaimsKept,
   Client,
   MAX_SAVED_BYTES,
   NodeError,

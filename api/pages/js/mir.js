@@ -12,7 +12,7 @@ export { Rejection } from "./mir/rejection.js";
 export { MAX_SAVED_BYTES, savedKeys, verifySaved } from "./mir/saved.js";
 export { hashFile } from "./mir/sha256.js";
 export { Client } from "./mir/client.js";
-export { NodeError } from "./mir/refusal.js";
+export { ClaimsKept, NodeError } from "./mir/refusal.js";
 export { CORE_TYPES, signAssertion, signClaim, signRevocation } from "./mir/sign.js";
 export { externalKey, generateKey, importKey } from "./mir/signingkey.js";
 export { deriveSubject, plainSubject } from "./mir/subject.js";

@@ -56,6 +56,9 @@ export async function* inParts(items, size) {
   if (part.length > 0) yield part;
 }
 
+/** Bounds the memory that a long list needs. A circle of more pages than that is not noticed. */
+const MAX_CURSORS = 10_000;
+
 /**
  * Yields the items of all pages of a list.
  * @template T
@@ -66,6 +69,7 @@ export async function* inParts(items, size) {
 export async function* fromPages(read, cursor) {
   const used = new Set();
   do {
+    if (used.size === MAX_CURSORS) used.clear();
     used.add(cursor);
     const { items, next } = await read(cursor);
     // A proxy or a cache that ignores the query causes that.

@@ -1,7 +1,7 @@
 // Does the jobs of jobs.json with the package, as jobs_test.go describes. It reads them from standard input, and
 // prints their results.
 import { json } from "node:stream/consumers";
-import { Client, NodeError } from "../../../api/pages/js/mir.js";
+import { ClaimsKept, Client, NodeError } from "../../../api/pages/js/mir.js";
 import { Reader } from "../../../api/pages/js/reader.js";
 
 const { apiKey, jobs } = /** @type {{apiKey: string, jobs: any[]}} */ (await json(process.stdin));
@@ -21,6 +21,7 @@ async function resultOf({ url, call, with: argument, run, once, timeout }) {
 /** @param {unknown} error */
 function failureOf(error) {
   console.error(error);
+  if (error instanceof ClaimsKept) return { failed: "kept" };
   return { failed: error instanceof NodeError ? error.status : "no answer" };
 }
 

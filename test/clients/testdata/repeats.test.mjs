@@ -1,7 +1,7 @@
 // Checks when the package sends a request again, against a played node. Pauses take no real time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Client, NodeError } from "../../../api/pages/js/mir.js";
+import { ClaimsKept, Client, NodeError } from "../../../api/pages/js/mir.js";
 import { Reader } from "../../../api/pages/js/reader.js";
 
 /** @typedef {{url: string, body: any, headers: Headers}} Asked */
@@ -111,8 +111,25 @@ test("a signal ends a call of the client and of the reader", async (t) => {
 test("a link counts as ended if only the answer to that was lost", async (t) => {
   const status = (/** @type {boolean} */ linked) => () => Response.json({ subject: "ab", linked, id: "link_1" });
   const { requests } = play(t, status(true), down, status(false));
-  await node.unlink({ subject: "ab" });
+  assert.equal(await node.unlink({ subject: "ab" }), true);
   assert.equal(requests.length, 3);
+  assert.equal(await node.unlink({ subject: "ab" }), false);
+});
+
+test("an erasure that leaves public claims is an error", async (t) => {
+  play(t, () => Response.json({ issuerId: "issuer_1", scopes: [], erasureId: "e", state: "applied", kept: 2 }));
+  const error = await new Client("https://node.test").erase({ userExternalId: "ann" }).catch((error) => error);
+  assert(error instanceof ClaimsKept, `erase gives ${JSON.stringify(error)}, want a ClaimsKept`);
+  assert.equal(error.erasure.kept, 2);
+});
+
+test("without an API key, a list of hashes is looked up one at a time", async (t) => {
+  play(t, ({ url }) => Response.json({ artifactHash: new URL(url).searchParams.get("hash"), assertions: [] }));
+  const hashes = ["ab".repeat(32), "cd".repeat(32)];
+  assert.deepEqual(
+    (await node.lookUpMany(hashes)).map(({ artifactHash }) => artifactHash),
+    hashes,
+  );
 });
 
 test("events that are put off go again with their neighbours, for as long as some get through", async (t) => {

@@ -8,7 +8,7 @@ import { ANY, idOfAssertion, idOfClaim } from "./confirm.js";
 import { claimResults, demandStored, eventResults, lookupResults } from "./lists.js";
 import { isLoopback } from "./loopback.js";
 import { keysAt } from "./node.js";
-import { errorOfItem } from "./refusal.js";
+import { ClaimsKept, errorOfItem } from "./refusal.js";
 import { signRevocation } from "./sign.js";
 
 /** @typedef {import("./api.js").LinkStatus} LinkStatus */
@@ -45,6 +45,9 @@ function get(path, values = {}) {
 
 /** @param {string} path @param {object | string} [body] */
 const post = (path, body) => ({ method: "POST", path, body });
+
+/** @param {Call} call @param {string} hash */
+const lookUpOne = (call, hash) => call.send(get("/assertions", { hash }), { assertions: ANY, artifactHash: hash });
 
 /** Returns the subject that names a person, if any. @param {object} person @returns {string | undefined} */
 const subjectOf = (person) => Object(person).subject;
@@ -182,21 +185,25 @@ export class Client {
   }
 
   /**
-   * Ends a user's link, if there is one. A proxy may log the user's ID, as with `linkStatus`.
+   * Ends a user's link, and reports whether there was one. A proxy may log the user's ID, as with `linkStatus`.
    * @param {Person} person @param {CallOptions} [options]
    */
   async unlink(person, options) {
     const call = this.#call(options);
+    let wasLinked = false;
     // A second DELETE would be refused, so each attempt begins with the status.
     await call.repeat(async () => {
       const { linked, id } = await call.once(get("/links/status", person), { subject: subjectOf(person) });
-      if (linked) await call.once({ method: "DELETE", path: pathOf("links", id) }, { ended: id });
+      if (!linked) return;
+      wasLinked = true;
+      await call.once({ method: "DELETE", path: pathOf("links", id) }, { ended: id });
     });
+    return wasLinked;
   }
 
   /**
-   * Erases a user's events, or up to 100 claims, permanently. Check `kept`, which counts the public claims that remain.
-   * After a repeat, the other counts leave out what the first attempt has erased.
+   * Erases a user's events, or up to 100 claims, permanently. It throws a ClaimsKept if public claims remain. Read
+   * the answer's `warning` too. After a repeat, the counts leave out what the first attempt has erased.
    * @param {import("./api.js").ErasureOrder} order
    * @param {CallOptions} [options]
    * @returns {Promise<import("./api.js").ErasureStatus>}
@@ -204,7 +211,9 @@ export class Client {
   async erase(order, options) {
     const call = this.#call(options);
     const path = pathOf("issuers", await this.#issuer(call), "events", "erase");
-    return call.send(post(path, order), { erasureId: ANY, state: ANY });
+    const erasure = await call.send(post(path, order), { erasureId: ANY, state: ANY });
+    if (erasure.kept > 0) throw new ClaimsKept(erasure);
+    return erasure;
   }
 
   /**
@@ -246,15 +255,20 @@ export class Client {
    * @param {string} hash @param {CallOptions} [options] @returns {Promise<import("./api.js").Lookup>}
    */
   async lookUp(hash, options) {
-    return this.#call(options).send(get("/assertions", { hash }), { assertions: ANY, artifactHash: hash });
+    return lookUpOne(this.#call(options), hash);
   }
 
   /**
-   * Lists the assertions about any number of files, with one result for each hash, in order. It needs the scope `lookup`.
+   * Lists the assertions about any number of files, with one result for each hash, in order. With an API key, which
+   * needs the scope `lookup`, it asks about 100 files in each request. Without one, it asks about one at a time.
    * @param {Many<string>} hashes @param {CallOptions} [options] @returns {Sequence<import("./api.js").LookupEntry>}
    */
   lookUpMany(hashes, options) {
-    return sequenceOf(lookupResults(this.#call(options), hashes));
+    const call = this.#call(options);
+    async function* oneAtATime() {
+      for await (const hash of hashes) yield lookUpOne(call, hash);
+    }
+    return sequenceOf(this.#connection.apiKey ? lookupResults(call, hashes) : oneAtATime());
   }
 
   /**

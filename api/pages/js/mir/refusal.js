@@ -33,6 +33,17 @@ export class NodeError extends Error {
   }
 }
 
+/** An erasure has left public claims, because the node holds no key that may erase them. Trying again does not help. */
+export class ClaimsKept extends Error {
+  /** @param {import("./api.js").ErasureStatus} erasure */
+  constructor(erasure) {
+    super(`public claims remain: the node could not erase ${erasure.kept} of them`);
+    this.name = "ClaimsKept";
+    /** The node's answer. With its `subject`, you can sign the request yourself: /manual/guides/erase-claims. */
+    this.erasure = erasure;
+  }
+}
+
 /**
  * Returns the error for an answer other than success. A gateway's page says nothing about the request, so it is only
  * a NodeError if it reports a temporary failure. All of a node's refusals have the members `error` and `hint`.
