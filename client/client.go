@@ -31,9 +31,9 @@
 //
 // By default, a request is repeated for up to a minute while the node is busy (429 or 503) or cannot be
 // reached, as during a restart. If the request may have arrived and only its answer is missing, it is repeated
-// only if that is harmless. That holds for reads, events, signed records, invitations and erasures, but not
-// for a request that creates a secret or deletes something. The result then describes the last attempt, so a
-// new event can be reported as a duplicate.
+// only if that is harmless. That holds for reads, events, signed records, invitations, [Client.Unlink] and
+// erasures, but not for a request that creates a secret or deletes something else. The result then describes
+// the last attempt, so a new event can be reported as a duplicate.
 //
 // A refusal is returned at once if the node asks for a longer pause than is left. So is an event's refusal with
 // the code KEY_NOT_FOUND, which lasts until the domain's TXT record is back. [Client.History] and
@@ -212,13 +212,19 @@ func (c *Client) Do(ctx context.Context, r Request) (*Answer, error) {
 		answer, err = c.once(ctx, &r)
 		return outcomeOf(&r, answer, err)
 	})
-	if err != nil && errors.Is(interrupted, context.DeadlineExceeded) { // say why the time has run out
-		if !errors.Is(err, interrupted) {
-			err = fmt.Errorf("%w: %w", interrupted, err)
-		}
-		return nil, err
+	return answer, whyEnded(interrupted, err)
+}
+
+// whyEnded returns the error of a call from those of its context and its last attempt. Both may be nil. After a
+// deadline, it also says why the time has run out.
+func whyEnded(interrupted, last error) error {
+	switch {
+	case last == nil || !errors.Is(interrupted, context.DeadlineExceeded):
+		return cmp.Or(interrupted, last)
+	case errors.Is(last, interrupted):
+		return last
 	}
-	return answer, cmp.Or(interrupted, err)
+	return fmt.Errorf("%w: %w", interrupted, last)
 }
 
 // outcomeOf describes the answer to a request, or the error in its place.

@@ -3,11 +3,13 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"iter"
 	"net/http"
 	"strconv"
 	"time"
 
+	"mirnode/internal/base/retry"
 	"mirnode/protocol"
 )
 
@@ -188,14 +190,25 @@ func (c *Client) AllPartnerLinks(ctx context.Context) iter.Seq2[*LinkStatus, err
 }
 
 // Unlink ends the link of one of the partner's users, and reports whether there was one. It needs the scope
-// history. After an error, you can call it again.
-func (c *Client) Unlink(ctx context.Context, p Person) (ended bool, _ error) {
-	status, err := c.LinkStatus(ctx, p)
-	if err != nil || !status.Linked {
-		return false, err
-	}
-	err = c.EndLink(ctx, status.ID)
-	return err == nil, err
+// history, and is safe to repeat.
+func (c *Client) Unlink(ctx context.Context, p Person) (ended bool, err error) {
+	once := *c
+	once.policy = new(retry.Policy)
+	wasLinked := false
+	// A second DELETE would be refused, so each attempt begins with the status, and is repeated like a read.
+	interrupted := c.policy.Request(ctx, func() retry.Outcome {
+		var status *LinkStatus
+		if status, err = once.LinkStatus(ctx, p); err == nil && status.Linked {
+			wasLinked = true
+			err = once.EndLink(ctx, status.ID)
+		}
+		if refusal, ok := errors.AsType[*Error](err); ok {
+			return retry.Outcome{Status: refusal.Status, After: refusal.RetryAfter, Reason: refusal.Message}
+		}
+		return retry.Outcome{Err: err}
+	})
+	err = whyEnded(interrupted, err)
+	return wasLinked && err == nil, err
 }
 
 // EndLink ends a link to one of the partner's subjects.

@@ -216,7 +216,7 @@ func (c *Client) CheckDomain(ctx context.Context, issuer string) (*DomainCheck, 
 type APIKey struct {
 	ID         string    `json:"id"`
 	Label      string    `json:"label"`
-	Scopes     []string  `json:"scopes"` // "lookup", "write", "manage", "claims", "events", "history", "audit"
+	Scopes     []string  `json:"scopes"` // such as "send"; docs/spec/http.md lists them
 	CreatedAt  time.Time `json:"createdAt"`
 	ExpiresAt  time.Time `json:"expiresAt,omitzero"`
 	LastUsedAt time.Time `json:"lastUsedAt,omitzero"`

@@ -25,7 +25,7 @@ func policyFor(option, timeout time.Duration) retry.Policy {
 		failed := o.Busy() || (o.Unanswered() && reply.MayRepeat(o, timeout, patience))
 		return failed && (option != 0 || !reply.RouteOf(o.Method, o.Path).Urgent)
 	}
-	return retry.Policy{Patience: patience, CountAttempts: true, Again: again}
+	return retry.Policy{Patience: patience, CountAttempts: true, HeedDeadline: true, Again: again}
 }
 
 // pauseAfter returns how long to wait after a refusal with a code, for which the node has asked for a pause. If

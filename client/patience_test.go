@@ -135,6 +135,43 @@ func TestADeadlineEndsTheRepetitions(t *testing.T) {
 	})
 }
 
+func TestARefusalThatOutlastsTheDeadlineIsReturnedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		busy := answering(http.StatusServiceUnavailable, "30", "")
+		c := connect(t, "http://127.0.0.1", client.Options{HTTP: &http.Client{Transport: busy}})
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		began := time.Now()
+		_, err := c.SendEvent(ctx, eventAt("ann", 1))
+		refusal, refused := errors.AsType[*client.Error](err)
+		if took := time.Since(began); !refused || refusal.RetryAfter != 30*time.Second || took != 0 {
+			t.Errorf("SendEvent gives %v after %v, want the node's refusal at once", err, took)
+		}
+	})
+}
+
+func TestALinkCountsAsEndedIfOnlyTheAnswerWasLost(t *testing.T) {
+	linked := answering(http.StatusOK, "", `{"subject":"ab","linked":true,"id":"link_1"}`)
+	unlinked := answering(http.StatusOK, "", `{"subject":"ab","linked":false}`)
+	noNode := answering(http.StatusBadGateway, "", "")
+	for name, attempts := range map[string][]attempt{
+		"the deletion has arrived":     {linked, answerIsLost, nodeIsDown, unlinked},
+		"the deletion has not arrived": {linked, noNode, linked, succeeding},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			network := attempt(func(r *http.Request) (*http.Response, error) {
+				next := attempts[0]
+				attempts = attempts[1:]
+				return next(r)
+			})
+			c := connect(t, "http://127.0.0.1", client.Options{HTTP: &http.Client{Transport: network}})
+			if ended, err := c.Unlink(t.Context(), client.Person{User: "ann"}); !ended || err != nil || len(attempts) > 0 {
+				t.Errorf("%s: Unlink = %t, %v with %d answers left, want true after all of them", name, ended, err, len(attempts))
+			}
+		})
+	}
+}
+
 func TestAHistorySaysHowLongItWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got string

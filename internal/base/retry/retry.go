@@ -45,6 +45,9 @@ type Policy struct {
 	Patience time.Duration
 	// CountAttempts also charges the whole seconds that repeated requests take to Patience.
 	CountAttempts bool
+	// HeedDeadline ends the repetitions at once if a node asks for a pause that outlasts the context's deadline,
+	// so that the caller gets the refusal.
+	HeedDeadline bool
 	// Again sees the outcome of every request, and reports whether to repeat it. The default is
 	// [Outcome.Busy].
 	Again func(Outcome) bool
@@ -119,6 +122,11 @@ func (p Policy) pause(ctx context.Context, left *time.Duration, o Outcome) (paus
 		return false, nil
 	}
 	length = min(length, longestPause)
+	deadline, hasDeadline := ctx.Deadline()
+	isTooLong := hasDeadline && time.Until(deadline) <= length
+	if p.HeedDeadline && isTooLong && o.Err == nil {
+		return false, nil
+	}
 	*left -= length
 	if p.Waiting != nil {
 		p.Waiting(o, length)
