@@ -86,7 +86,7 @@ var routes = []Route{
 
 	// Events.
 	{Pattern: "POST /events", Effect: Repeatable, Command: "mir events send FILE"},
-	{Pattern: "POST /v1/events", Effect: Repeatable},
+	{Pattern: "POST /v1/events", Effect: Once}, // an event without a time gets that of its arrival
 	{Pattern: "POST /v1/partners/register", Effect: Reads},
 	{Pattern: "POST /v1/partners/promote", Effect: Reads},
 	{Pattern: "GET /events/*", echo: echo{"claimId", namedID("claim_")}},

@@ -62,6 +62,13 @@ func TestRoutesMatchTheOpenAPIDocument(t *testing.T) {
 	}
 }
 
+// The node gives such an event the time of its arrival if it has none, so a repetition would count again.
+func TestAHostedClientsEventIsSentOnce(t *testing.T) {
+	if got := reply.RouteOf(http.MethodPost, "/v1/events").Effect; got != reply.Once {
+		t.Errorf("POST /v1/events has the effect %d, want Once", got)
+	}
+}
+
 func TestAnUnknownWriteIsSentOnce(t *testing.T) {
 	for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete} {
 		if got := reply.RouteOf(method, "/of-a-later-release").Effect; got != reply.Once {
