@@ -47,7 +47,7 @@ func explainRegistration(*gin.Context) error {
 	return refusal.New(refusal.Forbidden, "the steps are in /manual/guides/switch-a-hosted-client",
 		"this node does not register partners through this route. Log in at /portal or ask the node's operator, "+
 			"create an issuer, verify your domain, turn on events, and give your client an API key with the scopes "+
-			"events and history. The steps are in /manual/guides/switch-a-hosted-client on this node")
+			"send and history. The steps are in /manual/guides/switch-a-hosted-client on this node")
 }
 
 // explainPromotion is POST /v1/partners/promote.
