@@ -221,7 +221,7 @@ func (e *Erasures) logRequest(
 	if len(e.Events.Service.Keys(issuer, draft.Domain)) == 0 {
 		return nil, noKeyToSign(draft)
 	}
-	signer, key, err := e.Events.Service.Choose(ctx, issuer, draft.Domain, e.Events.lookUpFor(asker))
+	signer, key, err := e.Events.publishedKey(ctx, asker, issuer, draft.Domain)
 	if err != nil {
 		return nil, err
 	}

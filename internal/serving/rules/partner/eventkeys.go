@@ -201,6 +201,31 @@ func nextStep(issuer, domain string, keys []events.Key, silent bool) string {
 	return "send events with POST /events, and keep the record"
 }
 
+// publishedKey returns what signs a domain's links and erasure requests, and the place of the key among its Keys.
+// If the domain publishes none of them, the error is a refusal of kind Forbidden.
+func (e *Events) publishedKey(
+	ctx context.Context, asker netip.Addr, issuer, domain string,
+) (*events.Signer, int, error) {
+	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(asker))
+	if errors.Is(err, events.ErrNotPublished) {
+		err = e.notPublished(issuer, domain)
+	}
+	return signer, key, err
+}
+
+// notPublished returns the final refusal for a domain that publishes none of the keys for its events.
+func (e *Events) notPublished(issuer, domain string) *refusal.Error {
+	refused := &refusal.Error{
+		Kind: refusal.Forbidden, Code: string(protocol.KeyNotFound),
+		Message: "nothing was signed: " + domain + " does not publish the key that signs its events",
+		Hint:    nextStep(issuer, domain, nil, false),
+	}
+	if keys := e.Service.Keys(issuer, domain); len(keys) > 0 {
+		refused.Hint = publishRecord(&keys[len(keys)-1]) + "; a new record can take a few minutes to appear"
+	}
+	return refused
+}
+
 func publishRecord(key *events.Key) string {
 	return "publish the TXT record " + key.Name + " with the value " + key.Value
 }

@@ -111,7 +111,7 @@ func (l *Links) sign(
 			"this node has no key of %s to sign the link with", caller.Domain)
 	}
 	// Choosing the key makes the subject secret final, so it comes before the subject is derived.
-	signer, key, err := l.Events.Service.Choose(ctx, caller.Issuer, caller.Domain, l.Events.lookUpFor(asker))
+	signer, key, err := l.Events.publishedKey(ctx, asker, caller.Issuer, caller.Domain)
 	if err != nil {
 		return nil, err
 	}
