@@ -70,6 +70,10 @@ func doInGo(t *testing.T, s *shop, j job) (any, error) {
 		return collect(c.AccessLog(ctx, argumentOf[client.AccessLogQuery](t, j)))
 	case "submitClaim":
 		return c.SubmitClaim(ctx, []byte(argumentOf[string](t, j)))
+	case "claim":
+		return c.Claim(ctx, argumentOf[string](t, j))
+	case "claims":
+		return collect(c.AllClaims(ctx, argumentOf[client.ClaimQuery](t, j)))
 	case "submitClaims":
 		var claims [][]byte
 		for _, claim := range argumentOf[[]string](t, j) {

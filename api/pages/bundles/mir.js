@@ -3109,7 +3109,8 @@ var isTemporary = (status) => status === 408 || status === 429 || status >= 500;
 var NodeError = class extends Error {
   /**
    * @param {{status: number, headers: Headers}} response
-   * @param {{error?: string, hint?: string, code?: string, withheld?: import("./api.js").Withheld}} answer
+   * @param {{error?: string, hint?: string, code?: string, reason?: string,
+   *   withheld?: import("./api.js").Withheld}} answer
    */
   constructor(response, answer) {
     super(answer.error ?? `the node answered with status ${response.status}`);
@@ -3117,6 +3118,7 @@ var NodeError = class extends Error {
     this.status = response.status;
     this.code = answer.code;
     this.hint = answer.hint;
+    this.reason = answer.reason;
     this.withheld = answer.withheld;
     this.temporary = isTemporary(response.status);
     this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
@@ -3192,6 +3194,7 @@ var Call = class {
     };
     const { response, text } = await this.#deadline.within(ask, timeout).catch((error) => {
       unanswered.add(Object(error));
+      Reflect.set(Object(error), "temporary", true);
       throw error;
     });
     const answer = jsonOf(text);
@@ -3652,6 +3655,7 @@ var Client = class _Client {
    * @param {UserEvent} event @param {CallOptions} [options] @returns {Promise<Submitted>}
    */
   async sendEvent(event, options) {
+    if (Array.isArray(event)) throw new TypeError("sendEvent takes one event, and sendEvents takes a list");
     return this.#call(options).send(post("/events", event), { claimId: ANY });
   }
   /**
@@ -3756,6 +3760,27 @@ var Client = class _Client {
    */
   submitClaims(claims2, options = {}) {
     return sequenceOf(claimResults(this.#call(options), claims2, options), demandStored);
+  }
+  /**
+   * Returns a public claim by its ID.
+   * @param {string} claimId @param {CallOptions} [options] @returns {Promise<import("./api.js").StoredClaim>}
+   */
+  async claim(claimId, options) {
+    return this.#call(options).send(get(pathOf2("claims", claimId)), { claimId, claim: ANY });
+  }
+  /**
+   * Lists the public claims of a subject or a domain, the newest first.
+   * @param {import("./api.js").ClaimQuery} query its `limit` is the size of a page, and all pages are read
+   * @param {CallOptions} [options]
+   * @returns {Sequence<import("./api.js").StoredClaim>}
+   */
+  claims(query, options) {
+    const call = this.#call(options);
+    const read = async (cursor) => {
+      const page = await call.send(get("/claims", { limit: MAX_PAGE, ...query, cursor }), { claims: ANY });
+      return { items: page.claims, next: page.nextCursor };
+    };
+    return sequenceOf(fromPages(read, query.cursor));
   }
   /**
    * Lists the assertions about a file.

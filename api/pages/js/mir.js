@@ -33,6 +33,7 @@ export { newRunId } from "./runs.js";
 /** @typedef {import("./mir/api.js").AuditRow} AuditRow */
 /** @typedef {import("./mir/api.js").Change} Change */
 /** @typedef {import("./mir/api.js").Changes} Changes */
+/** @typedef {import("./mir/api.js").ClaimQuery} ClaimQuery */
 /** @typedef {import("./mir/api.js").Coverage} Coverage */
 /** @typedef {import("./mir/api.js").ErasureOrder} ErasureOrder */
 /** @typedef {import("./mir/api.js").ErasureStatus} ErasureStatus */
@@ -47,6 +48,7 @@ export { newRunId } from "./runs.js";
 /** @typedef {import("./mir/api.js").ProvenAssertion} ProvenAssertion */
 /** @typedef {import("./mir/api.js").Run} Run */
 /** @typedef {import("./mir/api.js").RunQuery} RunQuery */
+/** @typedef {import("./mir/api.js").StoredClaim} StoredClaim */
 /** @typedef {import("./mir/api.js").Submitted} Submitted */
 /** @typedef {import("./mir/api.js").UserEvent} UserEvent */
 /** @typedef {import("./mir/api.js").WrittenAssertion} WrittenAssertion */

@@ -12,6 +12,7 @@ const OPERATIONS = [
   ["post", "/assertions/lookup"],
   ["get", "/assertions/{assertionId}"],
   ["get", "/audit/events"],
+  ["get", "/claims"],
   ["post", "/events"],
   ["post", "/issuers/{issuerId}/events/erase"],
   ["get", "/issuers/{issuerId}/runs"],

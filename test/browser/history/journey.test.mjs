@@ -59,7 +59,8 @@ async function runPrintedShop() {
   const apiKey = readFileSync(join(files, "boots.test"), "utf8").trim();
   const env = { MIR_NODE: nodes[0].url, MIR_API_KEY: apiKey, SHOP_URL: "https://boots.test", PORT: "0" };
   const shop = spawn(process.execPath, ["--input-type=module", "-e", source], {
-    env,
+    cwd: new URL("../../../api/pages/js", import.meta.url), // where the package can be imported by its name
+    env: { ...env, WAIT_MS: String(patience) },
     stdio: ["ignore", "pipe", "inherit"],
   });
   after(() => shop.kill());

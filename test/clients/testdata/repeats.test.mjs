@@ -183,3 +183,12 @@ test("a list whose pages lead in a circle fails", async (t) => {
   play(t, () => Response.json({ rows: [{}], cursor: "1", more: true }));
   await assert.rejects(node.accessLog(), /repeats an earlier page/);
 });
+
+test("an outbox can tell a node that is down from a slip", async (t) => {
+  const { requests } = play(t, down);
+  const node = new Client("https://node.example", { retryFor: 0 });
+  const order = { userExternalId: "4711", eventType: "transaction.completed", occurredAt: new Date() };
+  await assert.rejects(node.sendEvent(order), { temporary: true });
+  await assert.rejects(node.sendEvent(/** @type {any} */ ([order])), /takes one event/);
+  assert.equal(requests.length, 1);
+});

@@ -18,6 +18,7 @@
 /** @typedef {Schemas["LookupEntry"] & {coverage?: Coverage}} LookupEntry the answer about one of several files */
 /** @typedef {Schemas["ProvenAssertion"]} ProvenAssertion */
 /** @typedef {Schemas["Run"]} Run */
+/** @typedef {Schemas["StoredClaim"]} StoredClaim the node's word; `verifyClaim` checks the signature */
 /** @typedef {Schemas["Submitted"]} Submitted */
 /** @typedef {Schemas["Withheld"]} Withheld */
 /** @typedef {Schemas["WriteResult"]} WriteResult the outcome of one write in a batch of assertions */
@@ -37,6 +38,7 @@
  * `claimId`. If `temporary` is true, send it again later.
  * @typedef {BatchItem & {temporary: boolean}} ListResult
  */
+/** @typedef {NonNullable<Operations["findClaims"]["parameters"]["query"]>} ClaimQuery */
 /** @typedef {NonNullable<Operations["runs"]["parameters"]["query"]>} RunQuery */
 /**
  * @typedef {Omit<NonNullable<Operations["auditEvents"]["parameters"]["query"]>,

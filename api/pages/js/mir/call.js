@@ -28,7 +28,7 @@ const REPEATED_STATUSES = [408, 429, 502, 503, 504];
 /** Matches the codes by which Node.js reports a wrong certificate or protocol, which waiting does not cure. */
 const TLS_FAULT = /CERT|^ERR_(?:TLS|SSL)_|^UNABLE_TO_/;
 
-/** The errors of requests that got no whole answer. They reach the caller as `fetch` has made them. */
+/** The errors of requests that got no whole answer. They keep the type that `fetch` has given them. */
 const unanswered = new WeakSet();
 
 /** @type {import("../retry.js").Policy["waitAfter"]} */
@@ -84,6 +84,7 @@ export class Call {
     };
     const { response, text } = await this.#deadline.within(ask, timeout).catch((error) => {
       unanswered.add(Object(error));
+      Reflect.set(Object(error), "temporary", true); // as on a NodeError, so that no outbox gives the request up
       throw error;
     });
     const answer = jsonOf(text);

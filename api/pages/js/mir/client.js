@@ -134,6 +134,7 @@ export class Client {
    * @param {UserEvent} event @param {CallOptions} [options] @returns {Promise<Submitted>}
    */
   async sendEvent(event, options) {
+    if (Array.isArray(event)) throw new TypeError("sendEvent takes one event, and sendEvents takes a list");
     return this.#call(options).send(post("/events", event), { claimId: ANY });
   }
 
@@ -248,6 +249,29 @@ export class Client {
    */
   submitClaims(claims, options = {}) {
     return sequenceOf(claimResults(this.#call(options), claims, options), demandStored);
+  }
+
+  /**
+   * Returns a public claim by its ID.
+   * @param {string} claimId @param {CallOptions} [options] @returns {Promise<import("./api.js").StoredClaim>}
+   */
+  async claim(claimId, options) {
+    return this.#call(options).send(get(pathOf("claims", claimId)), { claimId, claim: ANY });
+  }
+
+  /**
+   * Lists the public claims of a subject or a domain, the newest first.
+   * @param {import("./api.js").ClaimQuery} query its `limit` is the size of a page, and all pages are read
+   * @param {CallOptions} [options]
+   * @returns {Sequence<import("./api.js").StoredClaim>}
+   */
+  claims(query, options) {
+    const call = this.#call(options);
+    const read = async (/** @type {string | undefined} */ cursor) => {
+      const page = await call.send(get("/claims", { limit: MAX_PAGE, ...query, cursor }), { claims: ANY });
+      return { items: page.claims, next: page.nextCursor };
+    };
+    return sequenceOf(fromPages(read, query.cursor));
   }
 
   /**

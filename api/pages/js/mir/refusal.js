@@ -7,7 +7,8 @@ export const isTemporary = (status) => status === 408 || status === 429 || statu
 export class NodeError extends Error {
   /**
    * @param {{status: number, headers: Headers}} response
-   * @param {{error?: string, hint?: string, code?: string, withheld?: import("./api.js").Withheld}} answer
+   * @param {{error?: string, hint?: string, code?: string, reason?: string,
+   *   withheld?: import("./api.js").Withheld}} answer
    */
   constructor(response, answer) {
     super(answer.error ?? `the node answered with status ${response.status}`);
@@ -17,6 +18,8 @@ export class NodeError extends Error {
     this.code = answer.code;
     /** What to do about it. */
     this.hint = answer.hint;
+    /** Why the record was erased, if the status is 410. */
+    this.reason = answer.reason;
     /** The operator's notice, if the node withholds the record. */
     this.withheld = answer.withheld;
     /** Whether the same request may succeed later. Otherwise, correct it as `hint` says. */

@@ -9,7 +9,7 @@ export { Rejection } from "./mir/rejection.js";
 export { MAX_SAVED_BYTES, savedKeys, verifySaved } from "./mir/saved.js";
 export { hashFile } from "./mir/sha256.js";
 export { Client } from "./mir/client.js";
-export { NodeError } from "./mir/refusal.js";
+export { ClaimsKept, NodeError } from "./mir/refusal.js";
 export { CORE_TYPES, signAssertion, signClaim, signRevocation } from "./mir/sign.js";
 export { externalKey, generateKey, importKey } from "./mir/signingkey.js";
 export { deriveSubject, plainSubject } from "./mir/subject.js";
@@ -27,6 +27,7 @@ export type Assertion = import("./mir/api.js").Assertion;
 export type AuditRow = import("./mir/api.js").AuditRow;
 export type Change = import("./mir/api.js").Change;
 export type Changes = import("./mir/api.js").Changes;
+export type ClaimQuery = import("./mir/api.js").ClaimQuery;
 export type Coverage = import("./mir/api.js").Coverage;
 export type ErasureOrder = import("./mir/api.js").ErasureOrder;
 export type ErasureStatus = import("./mir/api.js").ErasureStatus;
@@ -41,6 +42,7 @@ export type Person = import("./mir/api.js").Person;
 export type ProvenAssertion = import("./mir/api.js").ProvenAssertion;
 export type Run = import("./mir/api.js").Run;
 export type RunQuery = import("./mir/api.js").RunQuery;
+export type StoredClaim = import("./mir/api.js").StoredClaim;
 export type Submitted = import("./mir/api.js").Submitted;
 export type UserEvent = import("./mir/api.js").UserEvent;
 export type WrittenAssertion = import("./mir/api.js").WrittenAssertion;
@@ -57,6 +59,7 @@ export type WrittenAssertion = import("./mir/api.js").WrittenAssertion;
 /** @typedef {import("./mir/api.js").AuditRow} AuditRow */
 /** @typedef {import("./mir/api.js").Change} Change */
 /** @typedef {import("./mir/api.js").Changes} Changes */
+/** @typedef {import("./mir/api.js").ClaimQuery} ClaimQuery */
 /** @typedef {import("./mir/api.js").Coverage} Coverage */
 /** @typedef {import("./mir/api.js").ErasureOrder} ErasureOrder */
 /** @typedef {import("./mir/api.js").ErasureStatus} ErasureStatus */
@@ -71,6 +74,7 @@ export type WrittenAssertion = import("./mir/api.js").WrittenAssertion;
 /** @typedef {import("./mir/api.js").ProvenAssertion} ProvenAssertion */
 /** @typedef {import("./mir/api.js").Run} Run */
 /** @typedef {import("./mir/api.js").RunQuery} RunQuery */
+/** @typedef {import("./mir/api.js").StoredClaim} StoredClaim */
 /** @typedef {import("./mir/api.js").Submitted} Submitted */
 /** @typedef {import("./mir/api.js").UserEvent} UserEvent */
 /** @typedef {import("./mir/api.js").WrittenAssertion} WrittenAssertion */

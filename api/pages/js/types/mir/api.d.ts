@@ -16,6 +16,7 @@ export type LookupEntry = Schemas["LookupEntry"] & {
 };
 export type ProvenAssertion = Schemas["ProvenAssertion"];
 export type Run = Schemas["Run"];
+export type StoredClaim = Schemas["StoredClaim"];
 export type Submitted = Schemas["Submitted"];
 export type Withheld = Schemas["Withheld"];
 export type WriteResult = Schemas["WriteResult"];
@@ -43,6 +44,7 @@ export type Invitation = Schemas["LinkStatus"] & {
 export type ListResult = BatchItem & {
     temporary: boolean;
 };
+export type ClaimQuery = NonNullable<Operations["findClaims"]["parameters"]["query"]>;
 export type RunQuery = NonNullable<Operations["runs"]["parameters"]["query"]>;
 export type AccessLogQuery = Omit<NonNullable<Operations["auditEvents"]["parameters"]["query"]>, "organisation" | "format" | "proofs" | "follow">;
 /** @typedef {import("./schemas.js").components["schemas"]} Schemas */
@@ -61,6 +63,7 @@ export type AccessLogQuery = Omit<NonNullable<Operations["auditEvents"]["paramet
 /** @typedef {Schemas["LookupEntry"] & {coverage?: Coverage}} LookupEntry the answer about one of several files */
 /** @typedef {Schemas["ProvenAssertion"]} ProvenAssertion */
 /** @typedef {Schemas["Run"]} Run */
+/** @typedef {Schemas["StoredClaim"]} StoredClaim the node's word; `verifyClaim` checks the signature */
 /** @typedef {Schemas["Submitted"]} Submitted */
 /** @typedef {Schemas["Withheld"]} Withheld */
 /** @typedef {Schemas["WriteResult"]} WriteResult the outcome of one write in a batch of assertions */
@@ -79,6 +82,7 @@ export type AccessLogQuery = Omit<NonNullable<Operations["auditEvents"]["paramet
  * `claimId`. If `temporary` is true, send it again later.
  * @typedef {BatchItem & {temporary: boolean}} ListResult
  */
+/** @typedef {NonNullable<Operations["findClaims"]["parameters"]["query"]>} ClaimQuery */
 /** @typedef {NonNullable<Operations["runs"]["parameters"]["query"]>} RunQuery */
 /**
  * @typedef {Omit<NonNullable<Operations["auditEvents"]["parameters"]["query"]>,

@@ -86,13 +86,13 @@ export declare class Client {
      */
     linkStatus(person: Person, options?: CallOptions): Promise<LinkStatus>;
     /**
-     * Ends a user's link, if there is one. A proxy may log the user's ID, as with `linkStatus`.
+     * Ends a user's link, and reports whether there was one. A proxy may log the user's ID, as with `linkStatus`.
      * @param {Person} person @param {CallOptions} [options]
      */
-    unlink(person: Person, options?: CallOptions): Promise<void>;
+    unlink(person: Person, options?: CallOptions): Promise<boolean>;
     /**
-     * Erases a user's events, or up to 100 claims, permanently. Check `kept`, which counts the public claims that remain.
-     * After a repeat, the other counts leave out what the first attempt has erased.
+     * Erases a user's events, or up to 100 claims, permanently. It throws a ClaimsKept if public claims remain. Read
+     * the answer's `warning` too. After a repeat, the counts leave out what the first attempt has erased.
      * @param {import("./api.js").ErasureOrder} order
      * @param {CallOptions} [options]
      * @returns {Promise<import("./api.js").ErasureStatus>}
@@ -121,12 +121,25 @@ export declare class Client {
         receipts?: boolean;
     }): Sequence<ListResult>;
     /**
+     * Returns a public claim by its ID.
+     * @param {string} claimId @param {CallOptions} [options] @returns {Promise<import("./api.js").StoredClaim>}
+     */
+    claim(claimId: string, options?: CallOptions): Promise<import("./api.js").StoredClaim>;
+    /**
+     * Lists the public claims of a subject or a domain, the newest first.
+     * @param {import("./api.js").ClaimQuery} query its `limit` is the size of a page, and all pages are read
+     * @param {CallOptions} [options]
+     * @returns {Sequence<import("./api.js").StoredClaim>}
+     */
+    claims(query: import("./api.js").ClaimQuery, options?: CallOptions): Sequence<import("./api.js").StoredClaim>;
+    /**
      * Lists the assertions about a file.
      * @param {string} hash @param {CallOptions} [options] @returns {Promise<import("./api.js").Lookup>}
      */
     lookUp(hash: string, options?: CallOptions): Promise<import("./api.js").Lookup>;
     /**
-     * Lists the assertions about any number of files, with one result for each hash, in order. It needs the scope `lookup`.
+     * Lists the assertions about any number of files, with one result for each hash, in order. With an API key, which
+     * needs the scope `lookup`, it asks about 100 files in each request. Without one, it asks about one at a time.
      * @param {Many<string>} hashes @param {CallOptions} [options] @returns {Sequence<import("./api.js").LookupEntry>}
      */
     lookUpMany(hashes: Many<string>, options?: CallOptions): Sequence<import("./api.js").LookupEntry>;

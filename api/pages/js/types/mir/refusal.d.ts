@@ -7,6 +7,8 @@ export declare class NodeError extends Error {
     code: string | undefined;
     /** What to do about it. */
     hint: string | undefined;
+    /** Why the record was erased, if the status is 410. */
+    reason: string | undefined;
     /** The operator's notice, if the node withholds the record. */
     withheld: {
         id: string;
@@ -29,7 +31,8 @@ export declare class NodeError extends Error {
     results: import("./api.js").ListResult[] | undefined;
     /**
      * @param {{status: number, headers: Headers}} response
-     * @param {{error?: string, hint?: string, code?: string, withheld?: import("./api.js").Withheld}} answer
+     * @param {{error?: string, hint?: string, code?: string, reason?: string,
+     *   withheld?: import("./api.js").Withheld}} answer
      */
     constructor(response: {
         status: number;
@@ -38,8 +41,32 @@ export declare class NodeError extends Error {
         error?: string;
         hint?: string;
         code?: string;
+        reason?: string;
         withheld?: import("./api.js").Withheld;
     });
+}
+/** An erasure has left public claims, because the node holds no key that may erase them. Trying again does not help. */
+export declare class ClaimsKept extends Error {
+    /** The node's answer. With its `subject`, you can sign the request yourself: /manual/guides/erase-claims. */
+    erasure: {
+        erasureId: string;
+        domain?: string;
+        node?: string;
+        state: string;
+        dueAt?: string;
+        appliedAt?: string;
+        erased: number;
+        kept: number;
+        peers?: import("./schemas.js").components["schemas"]["ErasureProgress"][];
+        morePeers?: number;
+        erasedPrivate?: number;
+        unlogged?: boolean;
+        earlierDomains?: import("./schemas.js").components["schemas"]["ErasureStatus"][];
+        subject?: string;
+        warning?: string;
+    };
+    /** @param {import("./api.js").ErasureStatus} erasure */
+    constructor(erasure: import("./api.js").ErasureStatus);
 }
 /**
  * Returns the error for an answer other than success. A gateway's page says nothing about the request, so it is only

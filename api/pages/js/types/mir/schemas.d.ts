@@ -96,6 +96,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/claims": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["findClaims"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/events": {
         parameters: {
             query?: never;
@@ -1126,20 +1142,18 @@ export interface components {
             /** @description The index of the entry that holds the root in the public log. */
             entry: number;
         } | null;
-        Event: {
-            /** @description Your own ID for the user, always written the same way */
-            userExternalId: string;
-            /** @description A core type such as `transaction.completed`, or one of your own, such as `shop.example:review.submitted` */
-            eventType: string;
-            /**
-             * Format: date-time
-             * @description When the event happened (RFC 3339, with a time zone). This time is signed
-             */
-            occurredAt: string;
-            /** @description Your own ID for the event, such as its order number, of at most 256 bytes. The node keeps only a keyed digest */
-            eventExternalId?: string | null;
+        Page: {
+            coverage?: components["schemas"]["Coverage"];
+            claims: components["schemas"]["StoredClaim"][];
+            blocked?: components["schemas"]["Blocks"];
+            nextCursor: string | null;
+            fresh?: components["schemas"]["Fresh"];
+            fetched?: components["schemas"]["Fetched"];
         };
-        Submitted: {
+        StoredClaim: {
+            coverage?: components["schemas"]["Coverage"];
+            /** @description A private event, which only `GET /events` lists */
+            private?: boolean;
             claimId: components["schemas"]["ClaimId"];
             sigHash: components["schemas"]["Hash"];
             /**
@@ -1147,48 +1161,23 @@ export interface components {
              * @description When this node first stored the claim
              */
             ingestedAt: string;
-            /** @description The node already had the claim */
-            duplicate: boolean;
-            /** @description The members of the event that had no effect (`POST /v1/events` only) */
-            ignored?: string[];
-            /** @description The event is private, so the log holds only a commitment to it */
-            private?: boolean;
-            salt?: components["schemas"]["Salt"];
-            claim?: components["schemas"]["Claim"];
+            /** @description ingestedAt minus the claim's own timestamp. It is negative if the issuer's clock runs ahead */
+            ageAtIngestSeconds: number;
             verified: components["schemas"]["Verified"];
+            /**
+             * Format: date-time
+             * @description When the claim was first logged anywhere. This is the earliest time in `places`, unless a log is known to have backdated its entry
+             */
+            loggedAt?: string;
             key?: components["schemas"]["ClaimKey"];
-            origin?: components["schemas"]["Origin"];
-            /** @description The claim's index in the log */
-            index?: number;
-            receipt?: components["schemas"]["Receipt"];
+            /** @description The logs that contain the claim, one for each node to which a client submitted it */
+            places: components["schemas"]["Place"][];
+            fresh?: components["schemas"]["Fresh"];
+            fetched?: components["schemas"]["Fetched"];
+            claim: components["schemas"]["Claim"];
         };
         /** @description `claim_` followed by the sigHash. */
         ClaimId: string;
-        /**
-         * @description 32 random bytes in hex. In a private event's receipt, the entry's `record` is the SHA-256 of
-         *     `mir private claim`, a line feed, these bytes and the claim's record hash.
-         */
-        Salt: string;
-        /** @description A signed claim. Its Ed25519 signature covers the claim's canonical form without `sig`. */
-        Claim: {
-            /**
-             * @description Protocol version
-             * @constant
-             */
-            mir: 1;
-            /** @description A core type (mir.category.action) or an extension (host:category.action) */
-            type: string;
-            domain: components["schemas"]["Domain"];
-            subject: components["schemas"]["Hash"];
-            timestamp: components["schemas"]["SignedTime"];
-            /** @description At most 4096 bytes in canonical form */
-            metadata?: Record<string, unknown>;
-            keyFingerprint: components["schemas"]["Hash"];
-            /** @description The 64-byte signature in base64url */
-            sig: string;
-        };
-        /** @description An RFC 3339 time whose exact text a signature covers. Pass it on unchanged. */
-        SignedTime: string;
         /** @description How this node verified the claim when it accepted it. */
         Verified: {
             /**
@@ -1254,6 +1243,90 @@ export interface components {
             /** @description The claim's timestamp is earlier than the first sighting of the key, and of any key that it continues */
             predatesKey?: boolean;
         };
+        Place: {
+            log: components["schemas"]["Origin"];
+            index: number;
+            /**
+             * Format: date-time
+             * @description When that log's node accepted the record
+             */
+            ingestedAt: string;
+        };
+        /** @description The outcome of asking the domain's home node. */
+        Fresh: {
+            /** @description The node that was asked, or "" if no home node is known */
+            node: string;
+            /** @description The home node answered, and this answer includes what it had */
+            reached: boolean;
+            detail: string;
+        };
+        /** @description A partial node got this answer from a peer. It has verified every claim itself, but relies on the peer for the completeness of a list. */
+        Fetched: {
+            from: components["schemas"]["Domain"];
+            /** @description The number of claims that the peer returned but this node could not accept */
+            omitted: number;
+        };
+        /** @description A signed claim. Its Ed25519 signature covers the claim's canonical form without `sig`. */
+        Claim: {
+            /**
+             * @description Protocol version
+             * @constant
+             */
+            mir: 1;
+            /** @description A core type (mir.category.action) or an extension (host:category.action) */
+            type: string;
+            domain: components["schemas"]["Domain"];
+            subject: components["schemas"]["Hash"];
+            timestamp: components["schemas"]["SignedTime"];
+            /** @description At most 4096 bytes in canonical form */
+            metadata?: Record<string, unknown>;
+            keyFingerprint: components["schemas"]["Hash"];
+            /** @description The 64-byte signature in base64url */
+            sig: string;
+        };
+        /** @description An RFC 3339 time whose exact text a signature covers. Pass it on unchanged. */
+        SignedTime: string;
+        Event: {
+            /** @description Your own ID for the user, always written the same way */
+            userExternalId: string;
+            /** @description A core type such as `transaction.completed`, or one of your own, such as `shop.example:review.submitted` */
+            eventType: string;
+            /**
+             * Format: date-time
+             * @description When the event happened (RFC 3339, with a time zone). This time is signed
+             */
+            occurredAt: string;
+            /** @description Your own ID for the event, such as its order number, of at most 256 bytes. The node keeps only a keyed digest */
+            eventExternalId?: string | null;
+        };
+        Submitted: {
+            claimId: components["schemas"]["ClaimId"];
+            sigHash: components["schemas"]["Hash"];
+            /**
+             * Format: date-time
+             * @description When this node first stored the claim
+             */
+            ingestedAt: string;
+            /** @description The node already had the claim */
+            duplicate: boolean;
+            /** @description The members of the event that had no effect (`POST /v1/events` only) */
+            ignored?: string[];
+            /** @description The event is private, so the log holds only a commitment to it */
+            private?: boolean;
+            salt?: components["schemas"]["Salt"];
+            claim?: components["schemas"]["Claim"];
+            verified: components["schemas"]["Verified"];
+            key?: components["schemas"]["ClaimKey"];
+            origin?: components["schemas"]["Origin"];
+            /** @description The claim's index in the log */
+            index?: number;
+            receipt?: components["schemas"]["Receipt"];
+        };
+        /**
+         * @description 32 random bytes in hex. In a private event's receipt, the entry's `record` is the SHA-256 of
+         *     `mir private claim`, a line feed, these bytes and the claim's record hash.
+         */
+        Salt: string;
         BatchAnswer: {
             results: components["schemas"]["BatchItem"][];
         };
@@ -1844,6 +1917,44 @@ export interface operations {
                     };
                     "application/x-ndjson": string;
                     "text/csv": string;
+                };
+            };
+        };
+    };
+    findClaims: {
+        parameters: {
+            query?: {
+                /** @description The subject, as 64 hex digits in upper or lower case. */
+                subject?: string;
+                /** @description The issuing domain, in upper or lower case. */
+                domain?: string;
+                /** @description The claim type, which must match exactly. */
+                type?: string;
+                /** @description Selects claims whose timestamp is strictly later than this time (RFC 3339, with a time zone). */
+                after?: string;
+                /** @description Selects claims whose timestamp is strictly earlier than this time (RFC 3339, with a time zone). */
+                before?: string;
+                /** @description The number of claims per page. */
+                limit?: number;
+                /** @description The `nextCursor` of the previous page. Keep the filters the same. */
+                cursor?: string;
+                /** @description Use this with `domain`. The node first asks the domain's home node whether it has anything newer, and waits a few seconds for the reply. The member `fresh` reports the outcome. */
+                fresh?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page of results. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page"];
+                    "text/html": string;
                 };
             };
         };
