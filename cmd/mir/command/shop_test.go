@@ -154,7 +154,7 @@ func TestSetupReplacesNothing(t *testing.T) {
 		d.openShop("public")
 		d.expect(noTrouble, repeatedSetup, 0, "New events are public")
 		d.must("assert a.txt --type ISSUED_BY")
-		d.expect(noTrouble, "events send events.csv --api-key-file api.key", cli.ExitRejected, "lacks the scope events")
+		d.expect(noTrouble, "events send events.csv --api-key-file api.key", cli.ExitRejected, "lacks the scope send")
 		identity, _ := os.ReadFile(".mir/issuer.json")
 
 		d.must("admin issuer new Second --api-key-file second.key")

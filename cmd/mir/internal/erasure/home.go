@@ -69,11 +69,14 @@ func conclude(
 	return verdictOfAll(domains, home)
 }
 
+func foundNothing(status *client.ErasureStatus) bool {
+	return status.State == client.ErasureApplied && len(status.EarlierDomains) == 0 &&
+		status.ErasedPrivate+status.Erased+status.Kept == 0
+}
+
 // summarise says what has happened to the private events.
 func summarise(cmd *cobra.Command, order client.ErasureOrder, status *client.ErasureStatus) error {
-	foundNothing := status.State == client.ErasureApplied && len(status.EarlierDomains) == 0 &&
-		status.ErasedPrivate+status.Erased+status.Kept == 0
-	if foundNothing {
+	if foundNothing(status) {
 		warnOfNoEvents(cmd, order)
 	}
 	if status.Warning != "" {
@@ -88,7 +91,7 @@ func summarise(cmd *cobra.Command, order client.ErasureOrder, status *client.Era
 		return nil
 	case cli.WantsJSON(cmd):
 		return nil
-	case foundNothing:
+	case foundNothing(status):
 		return cli.Print(cmd, "Nothing was erased, and no request was logged.\n")
 	}
 	return cli.Print(cmd, "The node has erased %s. It found no public claims, so no request was logged.\n", erased)

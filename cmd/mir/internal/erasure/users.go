@@ -1,17 +1,20 @@
 package erasure
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/amount"
+	"mirnode/internal/format/eventlist"
 )
 
 const (
@@ -50,6 +53,10 @@ func readUsers(cmd *cobra.Command, file string) (users []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	if bytes.ContainsRune(text, utf8.RuneError) { // this also finds invalid bytes
+		return nil, cli.WithHint(cli.InputName(file)+" is not in UTF-8, and nobody was erased",
+			"Save it as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8.")
+	}
 	rows := 0
 	for line := range strings.Lines(string(text)) {
 		user := strings.TrimSpace(line)
@@ -79,6 +86,7 @@ func eraseUsers(
 	erase func(client.ErasureOrder) (*client.ErasureStatus, error),
 ) error {
 	failed, end := 0, time.Now().Add(patience)
+	var unknown []string
 	for done, user := range users {
 		cli.Note(cmd, "User %s:", cli.Printable(user))
 		order := client.ErasureOrder{User: user}
@@ -91,18 +99,29 @@ func eraseUsers(
 			err = home.Explain(err)
 		} else {
 			err = conclude(cmd, home, order, status, time.Until(end))
+			if foundNothing(status) {
+				unknown = append(unknown, user)
+			}
 		}
 		exit, _ := errors.AsType[*cli.Exit](err)
 		switch {
 		case err == nil:
 		case goesOn && exit != nil && exit.Code == cli.ExitRejected:
 			failed++
-			cli.WriteError(cmd.ErrOrStderr(), cmd, exit.Err, cli.WantsJSON(cmd))
+			out := cmd.ErrOrStderr()
+			if refusal != nil && cli.WantsJSON(cmd) { // so that the output has one line for each user
+				out = cmd.OutOrStdout()
+			}
+			cli.WriteError(out, cmd, exit.Err, cli.WantsJSON(cmd))
 		default:
 			cli.Note(cmd, "Stopped after %d of %s. It is harmless to repeat the command.", done,
 				amount.Count(len(users), "user"))
 			return err
 		}
+	}
+	if len(unknown) > 0 {
+		cli.Note(cmd, "warning: no events were found for %d of %s: %s", len(unknown), amount.Count(len(users), "user"),
+			eventlist.Quoted(unknown))
 	}
 	if failed > 0 {
 		return cli.Rejected(fmt.Errorf("the erasure of %d of %s is incomplete", failed, amount.Count(len(users), "user")))
