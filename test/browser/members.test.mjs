@@ -72,6 +72,12 @@ test("removing a member leaves the choice of API keys to the owner, who can also
   while (!mail.includes("You have been removed")) mail = await nextMail(email);
   assert.match(mail, /publisher@example\.org/);
 
+  await owner.goto("/account");
+  await owner.locator("[data-do=end-organisation]").click();
+  await press(owner, "Yes, continue");
+  await see(owner, "Nothing has been deleted or released");
+  await owner.locator("#keys li", { hasText: "press" }).waitFor();
+
   await owner.goto(`/portal/team?issuer=${second.id}`);
   await owner.getByText("Release this signer").click();
   await press(owner, "Release Maps");

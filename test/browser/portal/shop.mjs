@@ -138,6 +138,26 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await push(page, "Send the list");
   await see(page, "0 new, 3 already recorded, 1 left out.");
 
+  // The time is that of the first press, however long the page has been open and however often it is pressed.
+  const times = [];
+  await page.route("**/events", (route) => (times.push(route.request().postDataJSON().occurredAt), route.abort()));
+  const pressLater = async (hours) => {
+    await page.evaluate((by) => {
+      window.RealDate ??= Date;
+      window.Date = by === 0 ? RealDate : class extends RealDate {
+        static now() { return RealDate.now() + by * 3_600_000; }
+        constructor(...given) { super(...(given.length > 0 ? given : [RealDate.now() + by * 3_600_000])); }
+      };
+    }, hours);
+    await push(page, "Send the event");
+    await see(page, "The server did not answer");
+  };
+  await type(page, "User ID in your system", "4711");
+  await type(page, /^Event type *$/, "account.verified");
+  for (const hours of [2, 4, 0]) await pressLater(hours);
+  await page.unrouteAll();
+  assert(new Set(times).size === 1 && Date.parse(times[0]) > began + 3_600_000, `the times are ${times}`);
+
   await type(page, "User ID in your system", "NULL");
   await type(page, /^Event type *$/, "account.verifed");
   await push(page, "Send the event");

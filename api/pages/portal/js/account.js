@@ -89,7 +89,8 @@ define({
     await leave("/login#deleted");
   },
   "end-organisation": async (id) => {
-    await release(`/orgs/${id}`);
+    const { issuers } = await ask("GET", `/orgs/${id}`);
+    await release(`/orgs/${id}`, issuers ?? []);
     return text("do.team.deleted");
   },
 });

@@ -105,15 +105,19 @@ export const leave = (path) => {
 
 /**
  * Releases signers from a team. If one would keep API keys that nobody can revoke, this leads to those keys.
- * @param {string} path
+ * @param {string} path @param {string[]} signers their IDs
  */
-export async function release(path) {
+export async function release(path, signers) {
   try {
     await ask("DELETE", path);
   } catch (error) {
-    const unmanaged = error instanceof Refusal && error.status === 409 && error.body.error?.match(/issuer_\w+/);
-    if (!unmanaged) throw error;
-    await leave(`/portal/api-keys?issuer=${unmanaged[0]}#unmanaged`);
+    for (const id of error instanceof Refusal && error.status === 409 ? signers : []) {
+      /** @type {{apiKeys: {scopes: string[]}[]}} */
+      const { apiKeys } = await ask("GET", `/issuers/${id}/api-keys`);
+      const isUnmanaged = apiKeys.length > 0 && !apiKeys.some(({ scopes }) => scopes.includes("manage"));
+      if (isUnmanaged) await leave(`/portal/api-keys?issuer=${id}#unmanaged`);
+    }
+    throw error;
   }
 }
 

@@ -62,10 +62,12 @@ async function erase(asked) {
 
 const when = element("[name=occurredAt]", HTMLInputElement);
 let proposedTime = "";
+/** Whether the form has been sent and not changed since. Another press is then the same event. */
+let isRepeat = false;
 
 /** Sets the time of the single event to now, unless the person has changed it. */
 function keepTimeCurrent() {
-  if (proposedTime && when.value !== proposedTime) return;
+  if (isRepeat || (proposedTime && when.value !== proposedTime)) return;
   when.value = nodeTime().toLocaleString("sv").replace(" ", "T"); // yyyy-mm-dd hh:mm:ss
   proposedTime = when.value;
 }
@@ -75,6 +77,7 @@ define({
   erase: (_, __, asked) => erase(asked),
   async "send-event"(_, __, one) {
     keepTimeCurrent();
+    isRepeat = true;
     // As a run, a mistyped event can be undone without erasing its user.
     const { duplicate } = await ask("POST", "/events", membersOf(one), runHeaders(newRunId(), text("do.event.source")));
     return text(duplicate ? "do.event.known" : "do.event.made");
@@ -91,5 +94,8 @@ define({
 });
 
 onFiles((files) => run(element("button", undefined, form), () => open(files)));
-when.form?.addEventListener("focusin", keepTimeCurrent);
+when.form?.addEventListener("input", ({ target }) => {
+  isRepeat = false;
+  if (target !== when) keepTimeCurrent();
+});
 keepTimeCurrent();

@@ -68,7 +68,7 @@ define({
     await leave(`/portal?issuer=${adopted}`);
   },
   async "release-issuer"(path) {
-    await release(path);
+    await release(path, [issuer]);
     await leave("/account");
   },
   async "remove-member"(path) {
