@@ -17,7 +17,7 @@ func TestCredentialsOfARemovedMember(t *testing.T) {
 	annas, bens := w.newIssuer(accounts.RoleOwner, "Shop"), w.newIssuer(accounts.RoleAdmin, "News")
 	keys := "/issuers/" + annas.id + "/api-keys"
 	direct := decoded[client.FreshAPIKey](t, ben.send("POST", keys, `{"label":"his","scopes":["manage"]}`))
-	child := decoded[client.FreshAPIKey](t, w.post(t, keys, `{"label":"of his key"}`, "x-api-key", direct.Secret))
+	child := decoded[client.FreshAPIKey](t, w.post(t, keys, `{"label":"of his key","scopes":["manage"]}`, "x-api-key", direct.Secret))
 	_, spare := annas.newAPIKey(t, "lookup")
 	replaced := decoded[client.FreshAPIKey](t, ben.send("POST", keys+"/"+spare+"/rotate", ""))
 	hooks := []string{

@@ -1,6 +1,8 @@
 package claimapi
 
 import (
+	"context"
+	"errors"
 	"net/http"
 
 	"mirnode/api/internal/wire"
@@ -23,6 +25,7 @@ func (a *API) countEvent(item *intake.Item) {
 func (a *API) countRefusedEvent(err error) {
 	counters := &a.Metrics.Events
 	switch p := wire.KnownProblem(err); {
+	case errors.Is(err, context.Canceled): // the sender has left, and gets no answer
 	case p != nil && p.Foreign:
 		counters.Waiting.Inc()
 	case p == nil || p.Status >= http.StatusInternalServerError:

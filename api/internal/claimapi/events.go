@@ -144,7 +144,7 @@ func (a *API) findEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	caller, err := a.Auth.CallerFor(c, hosted.ScopeHistory, hosted.ScopeEvents)
+	caller, err := a.Auth.CallerFor(c, hosted.ScopeEvents, hosted.ScopeHistory)
 	if err != nil {
 		return err
 	}

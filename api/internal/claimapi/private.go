@@ -22,7 +22,7 @@ func (a *API) showEvent(c *gin.Context) error {
 	if _, err := wire.Parameters(c); err != nil {
 		return err
 	}
-	caller, err := a.Auth.CallerFor(c, hosted.ScopeHistory, hosted.ScopeEvents)
+	caller, err := a.Auth.CallerFor(c, hosted.ScopeEvents, hosted.ScopeHistory)
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ func FuzzDecodeIssuerRequests(f *testing.F) {
 		wiretest.DecodedWell(t, body, err)
 		_, err = decodeDomain(body)
 		wiretest.DecodedWell(t, body, err)
-		_, err = DecodeNewAPIKey(body)
+		_, err = DecodeNewAPIKey(body, nil)
 		wiretest.DecodedWell(t, body, err)
 		if _, err = decodeKeyRevocation(body); len(body) > 0 { // it may be empty
 			wiretest.DecodedWell(t, body, err)

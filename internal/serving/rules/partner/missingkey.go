@@ -15,16 +15,9 @@ import (
 // key has vanished, the issuer is alerted, and the refusal is temporary so that no outbox gives its events
 // up. If it was never published, the shop is still being set up, and the refusal is final.
 func (e *Events) refuseMissingKey(issuer, domain string) error {
-	refused := &refusal.Error{
-		Kind: refusal.Forbidden, Code: string(protocol.KeyNotFound),
-		Message: "nothing was signed: " + domain + " does not publish the key that signs its events",
-	}
+	refused := e.notPublished(issuer, domain)
 	key, hasVanished := e.Service.VanishedKey(issuer, domain)
 	if !hasVanished {
-		refused.Hint = nextStep(issuer, domain, nil, false)
-		if keys := e.Service.Keys(issuer, domain); len(keys) > 0 {
-			refused.Hint = publishRecord(&keys[len(keys)-1]) + "; a new record can take a few minutes to appear"
-		}
 		return refused
 	}
 	if e.KeyVanished != nil {
