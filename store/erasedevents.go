@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"hash"
 	"strings"
 
 	"mirnode/protocol"
@@ -25,7 +26,12 @@ var erasedEventsBucket = []byte("erased events")
 
 // mark returns the HMAC of a text under the store's secret identity. Its inputs are a stored format.
 func (s *Store) mark(format string, args ...any) []byte {
-	mac := hmac.New(sha256.New, s.db.Identity[:])
+	mac, isKeyed := s.markers.Get().(hash.Hash)
+	if !isKeyed {
+		mac = hmac.New(sha256.New, s.db.Identity[:])
+	}
+	defer s.markers.Put(mac)
+	mac.Reset()
 	fmt.Fprintf(mac, format, args...)
 	return mac.Sum(nil)
 }

@@ -67,6 +67,8 @@ import (
 
 // Store holds the records of one node. Open opens it, and Close closes it.
 type Store struct {
+	markers sync.Pool // of the HMAC for mark, because setting its key costs as much as using it
+
 	parsed    parsedRecords
 	options   Options
 	logger    *slog.Logger

@@ -35,25 +35,28 @@ var (
 func Missing(id string) bool { return Null(id) || Failed(id) }
 
 // Null reports whether a text is what databases and programs write where there is no value.
-func Null(text string) bool { return null.MatchString(text) }
+func Null(text string) bool { return !isNumbered(text) && null.MatchString(text) }
 
 // Failed reports whether a text is what spreadsheets and programs show in place of a value that they could
 // not work out.
-func Failed(text string) bool { return failed.MatchString(text) }
+func Failed(text string) bool { return strings.ContainsAny(text, "#:[") && failed.MatchString(text) }
 
 // Guest reports whether a text is what shops write for a customer without an account: 0, guest, -,
 // or only the separators of an empty list of customers.
-func Guest(id string) bool { return guest.MatchString(id) }
+func Guest(id string) bool { return !isNumbered(id) && guest.MatchString(id) }
+
+// isNumbered spares most IDs the patterns for placeholders, which have no digit but 0.
+func isNumbered(id string) bool { return strings.ContainsAny(id, "123456789") }
 
 // Nobody is what many programs write for no user. A node signs no events for it. [Guest] leaves it
 // out, since domains that sign themselves may have derived a subject from it.
 const Nobody = "-1"
 
 // Shortened reports whether a text is a long number whose last digits a spreadsheet has cut off.
-func Shortened(id string) bool { return shortened.MatchString(id) }
+func Shortened(id string) bool { return strings.Contains(id, "+") && shortened.MatchString(id) }
 
 // Decimals reports whether a text is a whole number to which a spreadsheet has added decimals: 4711.0.
-func Decimals(id string) bool { return decimals.MatchString(id) }
+func Decimals(id string) bool { return strings.HasSuffix(id, "0") && decimals.MatchString(id) }
 
 // Deleted reports whether a text is what shops and reports write where a customer was removed or
 // never known, such as deleted@site.invalid or (none).
