@@ -207,7 +207,7 @@ func testTheHomeDoesNotSpeakForTheDomain(t *testing.T) {
 	news.readersSee("fake", denied, "so the statement still stands")
 
 	operator.mir("issuer", "key", "revoke", key, "--compromised-at", before, "--yes")
-	operator.assert("ISSUED_BY", "fake")
+	operator.mir("assert", "--hash", hashOfText("fake"), "--type", "ISSUED_BY", "--yes")
 	w.awaitAssertions(hashOfText("fake"), 2)
 	news.readersSee("fake", denied, "The report may come from news.test or from its home server")
 

@@ -52,7 +52,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
     const path = `/issuers/${issuer}/api-keys`;
     const { apiKey } = await editor.evaluate(async ([path, label]) => {
       const headers = { "Content-Type": "application/json" };
-      return (await fetch(path, { method: "POST", headers, body: JSON.stringify({ label }) })).json();
+      return (await fetch(path, { method: "POST", headers, body: JSON.stringify({ label, scopes: ["manage"] }) })).json();
     }, [path, label]);
     await owner.reload();
     return () => owner.evaluate(async ([path, key]) => (await fetch(path, { headers: { "X-Api-Key": key } })).ok, [path, apiKey]);

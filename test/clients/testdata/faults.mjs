@@ -18,6 +18,7 @@ const subject = "ab".repeat(32);
 const hash = "CD".repeat(32); // the node answers in lower case
 const timestamp = new Date();
 const claim = await signClaim({ type: "mir.transaction.completed", domain, subject, timestamp }, key);
+const { claimId } = await new Client(`${url}/none`, { apiKey }).submitClaim(claim);
 const event = { userExternalId: "4711", eventType: "transaction.completed", occurredAt: timestamp };
 const signed = await signAssertion({ type: "ISSUED_BY", artifactHash: hash, issuerId, context: "Grüße 🙂" }, key);
 const assertionId = (await new Client(`${url}/none`, { apiKey }).createAssertion(signed)).assertion.id;
@@ -33,6 +34,8 @@ await new Client(`${url}/none`, { apiKey }).inRun(runId).createAssertion(inRun);
 const calls = [
   ["submitClaim", [claim], otherID],
   ["submitClaims", [[claim]], otherID],
+  ["claim", [claimId], otherID],
+  ["claims", [{ subject }]],
   ["sendEvent", [event]],
   ["sendEvents", [[event]]],
   ["history", [{ subject }], otherID],
