@@ -35,8 +35,9 @@ func (w *world) processUntil(ctx context.Context, flags []string) string {
 	ready := filepath.Join(dir, "ready.json")
 	process := exec.CommandContext(ctx, program, slices.Concat([]string{
 		"node", "--config", w.Node(0).ConfigFile, "--data-dir", filepath.Join(dir, "data"), "--ready-file", ready,
-		"--listen", "127.0.0.1:0", "--operator-listen", "127.0.0.1:0",
+		"--listen", "127.0.0.1:0",
 	}, longKeys, clustertest.NodeFlags(flags...))...)
+	process.Env = append(os.Environ(), "MIR_OPERATOR_LISTEN=127.0.0.1:0") // a flag may override it
 	proctest.NewGroup(w.t).Add(process)
 	process.Stderr = w.t.Output()
 	w.Must(err, process.Start())

@@ -56,7 +56,7 @@ func (p *person) assert(file string, k *key) (*statement, error) {
 		file = p.unique(file + "-%d")
 	}
 	path := p.write(filepath.Join(p.dir, file), []byte(file))
-	return p.sign(file, "assert %s --type %s --key %s", path, kind, k.file)
+	return p.sign(file, "assert %s --type %s --key %s --yes", path, kind, k.file) // an intruder claims denied files
 }
 
 func assertFile(p *person, _ *member, args []string) error {
