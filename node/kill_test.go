@@ -45,8 +45,8 @@ func (network *testNetwork) start(t *testing.T, limits ...string) *child {
 		"--listen", "127.0.0.1:0", "--data-dir", network.config.DataDir, "--ready-file", ready,
 		"--resolver", d.Resolvers[0], "--allow-range", d.AllowRanges[0], "--ca-file", d.ExtraCAFile,
 		"--well-known-port", fmt.Sprint(d.WellKnownPort),
-		"--limits-submit-per-second", "0", "--limits-read-per-second", "0", "--limits-domain-per-second", "0",
-		"--store-merge-claims", "1000")}
+		"--limits-submit-per-second", "0", "--limits-read-per-second", "0", "--limits-domain-per-second", "0")}
+	c.Env = append(os.Environ(), "MIR_STORE_MERGE_CLAIMS=1000") // a flag may override it
 	proctest.NewGroup(t).Add(c.Cmd)
 	c.Stderr = os.Stderr
 	output, err := c.StdoutPipe()

@@ -161,7 +161,7 @@ test("a thief's denial is not the domain's own word", async () => {
   mir("key", "new", "--out", "next.pem");
   mir("cluster", "publish", "gazette.test", "--key", "next.pem");
   mir("key", "link", "gazette.test", "--previous", gazette.key, "--key", "next.pem");
-  mir("key", "compromised", "gazette.test", "--stolen", gazette.key, "--since", since, "--key", "next.pem");
+  mir("key", "compromised", "gazette.test", "--stolen", gazette.key, "--since", since, "--key", "next.pem", "--yes");
   const members = { ownWord: false, unconfirmed: true, cautions: ["key-stolen"] };
   await everybodySees("stolen.png", members, "Someone using a key reported as stolen from gazette.test", "Do not rely");
   assert.equal(commandAnswers("stolen.png").state, "disowned");

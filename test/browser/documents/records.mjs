@@ -92,7 +92,18 @@ mir("key", "new", "--out", "spare.pem");
 mir("cluster", "publish", "looted.test", "--key", "spare.pem");
 mir("key", "link", "looted.test", "--previous", "looted.test.pem", "--key", "spare.pem");
 const lastHour = new Date(Date.now() - 3600_000).toISOString().replace(/\.\d+/, "");
-mir("key", "compromised", "looted.test", "--stolen", "looted.test.pem", "--key", "spare.pem", "--since", lastHour);
+mir(
+  "key",
+  "compromised",
+  "looted.test",
+  "--stolen",
+  "looted.test.pem",
+  "--key",
+  "spare.pem",
+  "--since",
+  lastHour,
+  "--yes",
+);
 export const ofThief = sign("looted.test");
 
 // One claim is logged before the reported time of a theft, and one after it.
@@ -105,7 +116,7 @@ export const proofBeforeTheft = proofOf(beforeTheft.id);
 const theft = await nextSecond();
 export const afterTheft = await submit(sign("robbed.test"));
 export const proofAfterTheft = proofOf(afterTheft.id);
-mir("key", "compromised", "robbed.test", "--stolen", "robbed.test.pem", "--key", "next.pem", "--since", theft);
+mir("key", "compromised", "robbed.test", "--stolen", "robbed.test.pem", "--key", "next.pem", "--since", theft, "--yes");
 
 // The first node blocks this domain, and hears of the revocation from the second.
 publish("blocked.test");

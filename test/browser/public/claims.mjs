@@ -211,7 +211,7 @@ test("a claim of a stolen key counts only if it was logged before the theft", as
   const unlogged = sign("unlogged", { domain });
   mir("key", "rotate", domain, "--key", `${domain}.pem`, "--out", "successor.pem");
   mir("cluster", "publish", domain, "--key", "successor.pem");
-  mir("key", "compromised", domain, "--stolen", `${domain}.pem`, "--since", since, "--key", "successor.pem");
+  mir("key", "compromised", domain, "--stolen", `${domain}.pem`, "--since", since, "--key", "successor.pem", "--yes");
 
   const { page } = await openLookUp(t);
   const headline = `Someone claims in the name of ${domain} that a transaction was completed on ${DATE}`;

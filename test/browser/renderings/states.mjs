@@ -55,7 +55,18 @@ says(robbed, "stolen", "NOT_ISSUED_BY");
 mir("key", "new", "--out", "next.pem");
 mir("cluster", "publish", "robbed.test", "--key", "next.pem");
 mir("key", "link", "robbed.test", "--previous", "Robbed/issuer-key.pem", "--key", "next.pem");
-mir("key", "compromised", "robbed.test", "--stolen", "Robbed/issuer-key.pem", "--since", since, "--key", "next.pem");
+mir(
+  "key",
+  "compromised",
+  "robbed.test",
+  "--stolen",
+  "Robbed/issuer-key.pem",
+  "--since",
+  since,
+  "--key",
+  "next.pem",
+  "--yes",
+);
 
 says(other, "disputed", "DISPUTE", "--disputes", says(news, "disputed", "ISSUED_BY"), "--context", "It is staged.");
 says(news, "labelled", "ISSUED_BY");
