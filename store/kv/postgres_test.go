@@ -204,6 +204,24 @@ func TestRetire(t *testing.T) {
 	mustHave(t, log, "a", "2")
 }
 
+func TestUserWhoMayNotCreateASchema(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.Start(t)
+	pg.Exec("CREATE USER guest")
+	address := strings.Replace(pg.URL("guest"), "user=mir", "user=guest", 1)
+	_, err := postgres.Open(address, postgres.Options{})
+	_, advice, found := strings.Cut(fmt.Sprint(err), "have its owner run: ")
+	if !found {
+		t.Fatalf("Open() = %v, want the statement that creates the schema", err)
+	}
+	pg.Exec(advice)
+	server, err := postgres.Open(address, postgres.Options{})
+	if err != nil {
+		t.Fatalf("after %s, Open() = %v", advice, err)
+	}
+	server.Close()
+}
+
 func TestPassfile(t *testing.T) {
 	t.Parallel()
 	pg := pgtest.Start(t)

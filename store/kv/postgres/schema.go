@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"mirnode/store/kv"
 )
@@ -136,12 +137,23 @@ func (s *Server) refuseStrayLog(ctx context.Context, conn *pgx.Conn, sameLog fun
 	return nil
 }
 
+// createSchema creates the node's schema. If the user may not, the error says what to do.
+func (s *Server) createSchema(ctx context.Context, tx pgx.Tx) error {
+	const insufficientPrivilege = "42501"
+	_, err := tx.Exec(ctx, "CREATE SCHEMA "+s.schema)
+	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok && refusal.Code == insufficientPrivilege {
+		return fmt.Errorf("%w; the database's user may not create a schema, so have its owner run: "+
+			"CREATE SCHEMA %s AUTHORIZATION %s", err, s.schema, quote(tx.Conn().Config().User))
+	}
+	return err
+}
+
 // upgrade runs the migrations that are missing, and reports whether it has created the tables.
 func (s *Server) upgrade(ctx context.Context, tx pgx.Tx) (created bool, err error) {
 	var noSchema, noTable bool
 	err = tx.QueryRow(ctx, "SELECT current_schema() IS NULL, to_regclass('version') IS NULL").Scan(&noSchema, &noTable)
 	if err == nil && noSchema {
-		_, err = tx.Exec(ctx, "CREATE SCHEMA "+s.schema)
+		err = s.createSchema(ctx, tx)
 	}
 	if err == nil {
 		err = s.verifySchema(ctx, tx.Conn())
