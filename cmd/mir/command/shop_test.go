@@ -87,7 +87,8 @@ func TestSetupTakesAShopToItsFirstEvent(t *testing.T) {
 			t.Errorf("%v\nwant the same records as before", got)
 		}
 		d.publish(records[1])
-		d.expect(noTrouble, firstSetup, 0, "Next: send events with mir events send FILE")
+		d.expect(noTrouble, firstSetup, 0,
+			"Next: send events with mir events send FILE, and keep the TXT record _mir-key.shop.test in your DNS")
 
 		d.write("api.key", "gone")
 		d.env = append(d.env, "MIR_NODE=http://127.0.0.1:1")

@@ -198,7 +198,7 @@ func nextStep(issuer, domain string, keys []events.Key, silent bool) string {
 		return "the new key is now signing. The record with the value " + keys[0].Value +
 			" belongs to the old key. Keep it, or nobody can verify the claims that the old key signed"
 	}
-	return "send events with POST /events, and keep the record"
+	return "send events with POST /events, and keep the TXT record " + newest.Name + " in your DNS"
 }
 
 // publishedKey returns what signs a domain's links and erasure requests, and the place of the key among its Keys.
