@@ -252,7 +252,7 @@ func (s *importSigner) SignCode(record signing.Record, statement signing.Stateme
 func (r *revoking) undoRun() error {
 	dryRun := r.flags.dryRun
 	r.flags.dryRun = false // even a dry run asks the home, and needs the API key for that
-	signer, err := newAssertionSigner(r.cmd, &r.flags)
+	signer, err := readSigner(r.cmd, &r.flags)
 	if err != nil {
 		return err
 	}

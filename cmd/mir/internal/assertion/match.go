@@ -38,7 +38,7 @@ func newMatchCommand() *cobra.Command {
 				if m.dryRun {
 					return nil, nil //nolint:nilnil // a dry run signs nothing, so it asks for no passphrase
 				}
-				return newAssertionSigner(cmd, new(assertFlags))
+				return readSigner(cmd, new(assertFlags))
 			})
 			return m.files(args)
 		},

@@ -9,7 +9,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/strictjson"
 )
@@ -48,7 +47,10 @@ func (signer *assertionSigner) saveReceipt(id string, proof []byte) string {
 	file := signer.receiptFile(id)
 	proof, err := withoutPrivate(proof)
 	if err == nil {
-		_ = keyfile.MakeFolder(signer.id.Folder()) // the receipts may be writable although this folder is not
+		err = signer.id.File.CheckFolder()
+	}
+	if err == nil {
+		_ = signer.id.MakeFolder() // the receipts may be writable although this folder is not
 		err = os.MkdirAll(filepath.Dir(file), 0o700)
 	}
 	if err == nil {

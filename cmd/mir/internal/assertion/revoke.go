@@ -66,7 +66,7 @@ type revoking struct {
 
 // atHome sends the revocation to the issuer's home.
 func (r *revoking) atHome() (err error) {
-	if r.signer, err = newAssertionSigner(r.cmd, &r.flags); err != nil {
+	if r.signer, err = readSigner(r.cmd, &r.flags); err != nil {
 		return err
 	}
 	request, err := r.signer.revocation(protocol.ActionRevoke, r.assertion, r.reason)

@@ -32,9 +32,19 @@ type assertionSigner struct {
 	receipts    []string                      // the files of the assertions that were printed as text
 }
 
-// newAssertionSigner reads the identity and its key. It asks for a passphrase before anything that
-// takes time.
+// newAssertionSigner returns the signer of new assertions. Except in a dry run, it refuses to work where
+// their receipts would be published.
 func newAssertionSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigner, error) {
+	signer, err := readSigner(cmd, flags)
+	if err != nil || flags.dryRun {
+		return signer, err
+	}
+	return signer, signer.id.File.CheckFolder()
+}
+
+// readSigner reads the identity and its key. It asks for a passphrase before anything that takes time.
+// It works in any folder, because a revocation matters more than its receipt.
+func readSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigner, error) {
 	if err := flags.check(cmd); err != nil {
 		return nil, err
 	}

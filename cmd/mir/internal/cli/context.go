@@ -32,7 +32,7 @@ const (
 	DefaultNode = "http://127.0.0.1:8080"
 	// DefaultIdentity is where `mir issuer new` writes the identity. Parent folders are not searched,
 	// or the examples of a guide that is followed in a subfolder would act for a real issuer.
-	DefaultIdentity = ".mir/issuer.json"
+	DefaultIdentity = DefaultFolder + "/issuer.json"
 )
 
 // Kind says in which order a command looks for its node, before it falls back on DefaultNode.

@@ -109,19 +109,6 @@ func (f *IdentityFile) Adopt(cmd *cobra.Command) error {
 	return f.Write(cmd)
 }
 
-// KeepOutOfGit gives the default folder of identities and keys a .gitignore, unless it has one. It leaves
-// any other folder alone.
-func KeepOutOfGit(folder string) error {
-	if folder != filepath.Dir(DefaultIdentity) {
-		return nil
-	}
-	err := atomicfile.CreateSecret(filepath.Join(folder, ".gitignore"), []byte("*\n"))
-	if errors.Is(err, fs.ErrExist) {
-		return nil
-	}
-	return err
-}
-
 // Path returns the path of the file, which need not exist.
 func (f *IdentityFile) Path() string { return f.path }
 

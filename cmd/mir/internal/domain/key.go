@@ -31,6 +31,11 @@ func newKeyNewCommand() *cobra.Command {
 			"printed.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !cmd.Flags().Changed("out") {
+				if err := cli.CheckDefaultFolder(); err != nil {
+					return err
+				}
+			}
 			public, private, err := ed25519.GenerateKey(rand.Reader)
 			if err != nil {
 				return err

@@ -128,7 +128,7 @@ func (k *reportedKey) signerFile() string {
 		return cli.Flag(k.cmd, "key")
 	}
 	for _, signer := range disown.Signers(k.KeyReport, k.fingerprint, time.Now()) {
-		if file := findKeyFile(signer, filepath.Dir(keyfile.DefaultFile)); file != "" {
+		if file := findKeyFile(signer, cli.DefaultFolder); file != "" {
 			return file
 		}
 	}

@@ -12,7 +12,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
@@ -75,7 +74,7 @@ func (f *shopFiles) write() error {
 	if err != nil {
 		return err
 	}
-	if err := keyfile.MakeFolder(f.id.Folder()); err != nil {
+	if err := f.id.MakeFolder(); err != nil {
 		return err
 	}
 	return atomicfile.WriteFile(f.path(), append(data, '\n'), 0o600)

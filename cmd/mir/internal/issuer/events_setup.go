@@ -13,7 +13,6 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	domainkeys "mirnode/cmd/mir/internal/domain"
-	"mirnode/cmd/mir/internal/keyfile"
 )
 
 func newEventsSetupCommand() *cobra.Command {
@@ -97,6 +96,9 @@ func (s *shopSetup) issuerPath() string { return "/issuers/" + s.id.IssuerID }
 func (s *shopSetup) connect() (err error) {
 	s.id = &Identity{cli.ReadContext(s.cmd)}
 	if !cli.Exists(s.id.File.Path()) {
+		if err := s.id.File.CheckFolder(); err != nil {
+			return err
+		}
 		s.id.File.Begin()
 		s.home, err = s.id.HomeOfKey()
 		return err
@@ -197,7 +199,7 @@ func (s *shopSetup) fetchRecords() (err error) {
 // saveIdentity creates an API key with all scopes, and writes the identity that names it. The user's own
 // key file stays as it is.
 func (s *shopSetup) saveIdentity() error {
-	if err := keyfile.MakeFolder(s.id.Folder()); err != nil {
+	if err := s.id.MakeFolder(); err != nil {
 		return err
 	}
 	keysPath := s.issuerPath() + "/api-keys"

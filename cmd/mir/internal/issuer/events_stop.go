@@ -43,6 +43,9 @@ func runEventsStop(cmd *cobra.Command, discard bool) error {
 		before = nil
 	}
 	if !discard {
+		if err := id.File.CheckFolder(); err != nil {
+			return err
+		}
 		rescue := &keyRescue{cmd: cmd, id: id, issuer: id.IssuerID, home: home, present: before}
 		if err := rescue.run(); err != nil {
 			return rescue.explain(err)

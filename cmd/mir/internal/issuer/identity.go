@@ -68,6 +68,14 @@ func HomeOfKey(cmd *cobra.Command) (*cli.Client, error) { return cli.ReadContext
 // Folder is the folder of the issuer's files.
 func (id *Identity) Folder() string { return id.File.Folder() }
 
+// MakeFolder creates the folder of the issuer's files, unless [cli.IdentityFile.CheckFolder] refuses it.
+func (id *Identity) MakeFolder() error {
+	if err := id.File.CheckFolder(); err != nil {
+		return err
+	}
+	return keyfile.MakeFolder(id.Folder())
+}
+
 // Key reads the private key.
 func (id *Identity) Key(cmd *cobra.Command) (keyfile.SigningKey, error) {
 	if cmd.Flags().Changed(keyfile.FlagIssuerKey) {

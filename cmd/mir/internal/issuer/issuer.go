@@ -63,7 +63,7 @@ func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
 		return cli.WithHint(path+" already names an issuer", "To set up another issuer, name another file "+
 			"with --"+cli.FlagIdentity+". To add a key to that one, see `mir issuer key new --help`.")
 	}
-	if err := keyfile.MakeFolder(id.Folder()); err != nil {
+	if err := id.MakeFolder(); err != nil {
 		return err
 	}
 	id.File.Begin()
@@ -144,6 +144,11 @@ func (k *keyFlags) register(
 	algorithm, err := keyfile.AlgorithmFlag(k.algorithm)
 	if err != nil {
 		return nil, "", err
+	}
+	if k.taken == "" && k.out == "" {
+		if err := id.File.CheckFolder(); err != nil {
+			return nil, "", err
+		}
 	}
 	path := cmp.Or(k.taken, k.out, filepath.Join(id.Folder(), filepath.Base(fallback)))
 	var key keyfile.SigningKey

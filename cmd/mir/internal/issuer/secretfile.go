@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
@@ -23,7 +22,7 @@ import (
 // the file's path. It overwrites nothing: if the name is taken, it adds a number before the extension. A
 // file that already has this secret is used again, so that a repeated command leaves no copies.
 func (id *Identity) keepSecret(name, extension string, content []byte) (string, error) {
-	if err := keyfile.MakeFolder(id.Folder()); err != nil {
+	if err := id.MakeFolder(); err != nil {
 		return "", err
 	}
 	path := filepath.Join(id.Folder(), name+extension)

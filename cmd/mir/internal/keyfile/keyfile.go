@@ -22,7 +22,7 @@ import (
 )
 
 // DefaultFile is where `mir key new` writes a key and `mir claim sign` looks for one.
-const DefaultFile = ".mir/key.pem"
+const DefaultFile = cli.DefaultFolder + "/key.pem"
 
 // Write writes a private key to a new file that only its owner can read. It never overwrites
 // one.
@@ -40,9 +40,10 @@ func Write(path string, key ed25519.PrivateKey) error {
 }
 
 // MakeFolder creates the folder of the default key file, and keeps it out of Git. Any other missing folder
-// is an error, since its name is probably a typing mistake.
+// is an error, since its name is probably a typing mistake. Unless the user has named the place, the
+// command must have passed [cli.CheckDefaultFolder].
 func MakeFolder(dir string) error {
-	if dir == filepath.Dir(DefaultFile) {
+	if dir == cli.DefaultFolder {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return err
 		}

@@ -22,7 +22,7 @@ import (
 
 const (
 	// DefaultIssuerFile is where `mir issuer new` writes an issuer's private key.
-	DefaultIssuerFile = ".mir/issuer-key.pem"
+	DefaultIssuerFile = cli.DefaultFolder + "/issuer-key.pem"
 
 	// PlainKeyBlock is the type of a PEM block with a private key.
 	PlainKeyBlock     = "PRIVATE KEY"           // PKCS #8, RFC 5958
