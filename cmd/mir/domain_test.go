@@ -22,6 +22,7 @@ import (
 	"mirnode/cmd/mir/command"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/stage/testnet"
 	"mirnode/protocol"
 )
 
@@ -187,6 +188,56 @@ func TestDomainCheckOfDocuments(t *testing.T) {
 				t.Errorf("speaks of a new key where the old one is good:\n%s", output)
 			}
 		})
+	}
+}
+
+func TestDomainCheckFindsServedKeys(t *testing.T) {
+	internet, err := testnet.Start(testnet.Options{Suffix: "test"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer internet.Close()
+	caFile := filepath.Join(t.TempDir(), "ca.pem")
+	if err := os.WriteFile(caFile, internet.Authority().PEM(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	checker := &names{t: t, args: []string{"--resolver", "udp://" + internet.DNS().String(), "--ca-file", caFile,
+		"--allow-range", "127.0.0.0/9", "--well-known-port", fmt.Sprint(internet.HTTPS().Port())}}
+	key := seededKey(7)
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	private := string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
+	apiKey := "mir_" + strings.Repeat("z", 40)
+	record := fmt.Sprintf("_mir-key TXT %q", protocol.KeyRecord(publicOf(key)))
+	for i, test := range []struct {
+		name, file, body string
+		want             string // "" if the check must pass
+	}{
+		{"a domain's key", "key.pem", private, "/.mir/key.pem serves a private key"},
+		{"an issuer's key", "issuer-key.pem", private, "/.mir/issuer-key.pem serves a private key"},
+		{"an API key", "issuer-api-key", apiKey + "\n", "/.mir/issuer-api-key serves an API key"},
+		{"a page for every path", "key.pem", "<pre>\n" + private + apiKey + "</pre>", ""},
+		{"a public key", "key.pem", strings.ReplaceAll(private[:28], "PRIVATE", "PUBLIC") + "MCowBQYDK2VwAyEA", ""},
+		{"a huge file", "key.pem", strings.Repeat("x", 4<<20), ""},
+	} {
+		domain := fmt.Sprintf("d%d.test", i)
+		served := map[string]testnet.Document{
+			"/.mir/" + test.file: {Body: test.body}, "/.well-known/mir.json": {Status: 404},
+		}
+		if err := internet.Publish(domain, testnet.Domain{TTL: 300, Records: []string{record}, Documents: served}); err != nil {
+			t.Fatal(err)
+		}
+		for _, format := range []string{"--json=false", "--json"} {
+			code, output := checker.check(domain, format)
+			if (code == 0) != (test.want == "") || code > 1 || !strings.Contains(output, test.want) {
+				t.Errorf("%s: got exit code %d, want the failure %q:\n%s", test.name, code, test.want, output)
+			}
+			if strings.Contains(output, private[28:70]) || strings.Contains(output, apiKey) {
+				t.Errorf("%s: the output reveals the key:\n%s", test.name, output)
+			}
+		}
 	}
 }
 

@@ -31,7 +31,8 @@ func newDomainCheckCommand() *cobra.Command {
 			"names at which keys are often published by mistake. Each finding is a pass, a warning or a failure,\n" +
 			"with the record or document that fixes it. The command also compares up to eight of the domain's\n" +
 			"addresses and eight of its name servers. On a node's server, it uses the node's resolvers " +
-			"by default.\n\n" +
+			"by default.\n" +
+			"It fails if the domain's website serves a private key or an API key from /.mir/.\n\n" +
 			"Exit code 0: pass, or warn: claims verify, though perhaps through only one channel. 1: something is\n" +
 			"wrong. 3: no answer, and so no result.",
 		Example: "  mir domain check shop.example.com\n  mir domain check shop.example.com --key .mir/key.pem " +
@@ -157,6 +158,7 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 	if len(report.WellKnown.Problems) > 0 || report.WellKnown.Status == discovery.StatusInvalid {
 		findings = append(findings, c.documentMistakes(ctx, report.WellKnown.Where)...)
 	}
+	findings = append(findings, c.servedKeys(ctx, report)...)
 	var servers discovery.Comparison
 	if report.DNS.Status != discovery.StatusUnreachable { // otherwise their names would not resolve either
 		servers = discoverer.Compare(ctx, report)

@@ -8,8 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -235,19 +233,7 @@ func (c *domainCheck) documentMistakes(ctx context.Context, url string) []findin
 		return nil
 	}
 	defer client.CloseIdleConnections()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil
-	}
-	response, err := client.Do(request)
-	if err != nil {
-		return nil // already reported
-	}
-	defer func() { _ = response.Body.Close() }() // read to its end or given up
-	body, err := io.ReadAll(io.LimitReader(response.Body, discovery.MaxBody))
-	if err != nil {
-		return nil
-	}
+	body := readServed(ctx, client, url) // a failure has been reported already
 	if strings.Contains(string(body), "PRIVATE KEY") || c.isSeed(string(body)) {
 		return privateKeyFinding(protocol.WellKnown, url,
 			"it contains it in PEM form, or the one that you named with --key", url+": keys[")
