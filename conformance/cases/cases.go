@@ -194,13 +194,16 @@ const (
 	// NeedPrivateAddresses is the user's consent to lead nodes to private and link-local addresses.
 	// A node that fails such a case connects to whichever machine has that address in its network.
 	NeedPrivateAddresses Need = "private-addresses"
+	// NeedOwnNode is that the nodes are the user's own, and may get floods and malformed requests. [Load]
+	// gives it to every case of the sections "hostile" and "limits".
+	NeedOwnNode Need = "own-node"
 )
 
 // Needs returns all needs.
 func Needs() []Need {
 	return []Need{
 		NeedNames, NeedNodes2, NeedNodes3, NeedOperator, NeedIssuer, NeedPeer, NeedFaults, NeedAddresses, NeedAccounts,
-		NeedPartners, NeedDefaults, NeedPrivateAddresses,
+		NeedPartners, NeedDefaults, NeedPrivateAddresses, NeedOwnNode,
 	}
 }
 

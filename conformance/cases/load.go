@@ -76,6 +76,10 @@ func read(fsys fs.FS, name string) (*Case, error) {
 	if want := strings.TrimSuffix(path.Clean(name), ".json"); c.ID != want {
 		return nil, fmt.Errorf("its id is %q, but its path says %q", c.ID, want)
 	}
+	floods := c.Section() == "hostile" || c.Section() == "limits"
+	if floods && !slices.Contains(c.Needs, NeedOwnNode) {
+		c.Needs = append(c.Needs, NeedOwnNode)
+	}
 	return c, nil
 }
 

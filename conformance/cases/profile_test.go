@@ -40,7 +40,7 @@ func TestThePeerProfileTestsOnlyThePage(t *testing.T) {
 			t.Errorf("%s quotes %s, which is not part of the specification", c.ID, source)
 		}
 		for _, need := range c.Needs {
-			if !slices.Contains(needs, need) {
+			if !slices.Contains(needs, need) && need != cases.NeedOwnNode { // that asks nothing of the node
 				t.Errorf("%s needs %s, which a peer need not offer", c.ID, need)
 			}
 		}

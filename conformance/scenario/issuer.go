@@ -81,7 +81,7 @@ func (p *play) newIssuer(ctx context.Context, who *issuer, name string) error {
 	return nil
 }
 
-// givenIssuer returns the issuer that the suite was given.
+// givenIssuer returns the issuer that the suite was given, unless somebody really uses it.
 func (p *play) givenIssuer(ctx context.Context, who *issuer) (name string, err error) {
 	identity := p.world.Issuer
 	if identity == nil {
@@ -99,13 +99,7 @@ func (p *play) givenIssuer(ctx context.Context, who *issuer) (name string, err e
 	}
 	p.cleanups = append(p.cleanups, func() { p.world.given.lock.Release(1) })
 	who.id, who.apiKey = identity.ID, identity.APIKey
-	shown, err := p.mustRequest(ctx, apiRequest{
-		node: who.home, method: http.MethodGet, path: "/issuers/" + who.id, want: http.StatusOK,
-	})
-	if err != nil {
-		return "", err
-	}
-	return shown.text("issuer.name"), nil
+	return p.readGivenIssuer(ctx, who.home)
 }
 
 // givenIssuer is what cases share of the given issuer: its keys by algorithm, since the number of

@@ -70,6 +70,8 @@ func TestGivenIssuer(t *testing.T) {
 	if len(d.keys["issuer_given"]) != 2 {
 		t.Errorf("the keys %v, want one of each algorithm", d.keys)
 	}
+	w.Issuer.ID = "issuer_in_use"
+	expect(t, play(t, w, `{"issuer":{"as":"i1"}}`), `has verified the domain "news.example"`)
 	w.Issuer = nil
 	expect(t, play(t, w, `{"issuer":{"as":"i1"}}`), "no issuer was given")
 }

@@ -41,6 +41,10 @@ func newIssuerServer(t *testing.T) *issuerServer {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /admin/issuers", d.makeIssuer)
 	mux.HandleFunc("GET /issuers/{id}", func(w http.ResponseWriter, r *http.Request) {
+		if r.PathValue("id") == "issuer_in_use" {
+			fmt.Fprint(w, `{"issuer":{"name":"News","verification":{"by":"domain","domain":"news.example"}}}`)
+			return
+		}
 		fmt.Fprintf(w, `{"issuer":{"id":%q,"name":"the given one"}}`, r.PathValue("id"))
 	})
 	mux.HandleFunc("POST /issuers/{id}/keys/challenge", d.challenge)

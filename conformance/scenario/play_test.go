@@ -188,6 +188,9 @@ func TestNeeds(t *testing.T) {
 	w := testWorld(t, 1, mirror)
 	w.Addresses = netip.Prefix{}
 	for _, need := range cases.Needs() {
+		if need == cases.NeedOwnNode {
+			continue // only the command knows whose the nodes are, and its runner skips these cases
+		}
 		c := testCase(`{"request":{"path":"/"}}`)
 		c.Needs = []cases.Need{need}
 		if found := w.Play(t.Context(), c); found.Skipped == "" || found.Passed {

@@ -69,7 +69,7 @@ func (t *clusterTarget) kinds() []cases.Kind {
 }
 
 func (t *clusterTarget) offers() []cases.Need {
-	offers := []cases.Need{cases.NeedNames, cases.NeedOperator, cases.NeedIssuer, cases.NeedDefaults}
+	offers := []cases.Need{cases.NeedNames, cases.NeedOperator, cases.NeedIssuer, cases.NeedDefaults, cases.NeedOwnNode}
 	if t.run.cluster >= 2 {
 		offers = append(offers, cases.NeedNodes2, cases.NeedPeer)
 	}

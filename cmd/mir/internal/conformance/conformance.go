@@ -136,7 +136,7 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 		"the target's name in reports, instead of its URLs or its command line")
 	f.StringSliceVar(&r.operators, "operator", nil, "the operator's URL of each --node, in the same order")
 	f.StringVar(&r.issuer, "issuer", "", "the ID of an issuer at the first --node, for cases that need one where "+
-		"there is no --operator")
+		"there is no --operator; it must have no verified domain")
 	f.StringVar(&r.apiKeyFile, "api-key-file", "", "the file with that issuer's API key")
 	cli.MarkOtherMeaning(cmd, "node", "operator", "issuer", "api-key-file")
 	f.StringVar(&r.expected, "expected-failures", "",

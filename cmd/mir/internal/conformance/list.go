@@ -43,6 +43,13 @@ func (c *chosenCases) inProfile(one *cases.Case) bool {
 	return c.profile == "" || slices.Contains(one.Profiles, cases.Profile(c.profile))
 }
 
+// namesSection reports whether --only spells out a section, alone or as the beginning of an ID.
+func (c *chosenCases) namesSection(section string) bool {
+	return slices.ContainsFunc(c.only, func(pattern string) bool {
+		return pattern == section || strings.HasPrefix(pattern, section+"/")
+	})
+}
+
 // choose returns the selected cases. Selecting none is misuse.
 func (c *chosenCases) choose(all []cases.Case) ([]cases.Case, error) {
 	if c.profile != "" && !slices.Contains(cases.Profiles(), cases.Profile(c.profile)) {

@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/base/address"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/stage/testnet"
@@ -40,8 +42,8 @@ func newNodesTarget(r *conformanceRun) (*nodesTarget, error) {
 		if err != nil {
 			return nil, err
 		}
-		address, err := netip.ParseAddr(at.Hostname())
-		local = local && err == nil && address.Is4() && address.IsLoopback()
+		ip, err := netip.ParseAddr(at.Hostname())
+		local = local && err == nil && ip.Is4() && ip.IsLoopback()
 		n := scenario.NodeAddress{URL: strings.TrimSuffix(at.String(), "/")}
 		if i < len(r.operators) {
 			operator, err := nodeURL("--operator", r.operators[i])
@@ -120,12 +122,21 @@ func (t *nodesTarget) nodeOffers() []cases.Need {
 		{cases.NeedIssuer, t.nodes[0].Operator != "" || t.issuer != nil},
 		{cases.NeedAddresses, t.addresses.IsValid()},
 		{cases.NeedPrivateAddresses, t.run.privateAddresses},
+		{cases.NeedOwnNode, !slices.ContainsFunc(t.nodes, mayBeForeign)},
 	} {
 		if offer.is {
 			offers = append(offers, offer.need)
 		}
 	}
 	return offers
+}
+
+// mayBeForeign reports whether a node may be somebody else's: it is not on this machine, and the user has
+// not named its operator's listener.
+func mayBeForeign(n scenario.NodeAddress) bool {
+	at, err := url.Parse(n.URL)
+	isLocal := err == nil && address.NamesLoopback(at.Hostname())
+	return !isLocal && n.Operator == ""
 }
 
 func (t *nodesTarget) open(
@@ -162,6 +173,11 @@ func (t *nodesTarget) use(ctx context.Context, world *scenario.World, o *conform
 			return err
 		}
 	}
+	// Any other error is the node's failure, which the cases report.
+	if inUse, ok := errors.AsType[*scenario.IssuerInUseError](world.CheckIssuer(ctx)); ok {
+		return cli.Misuse(cli.WithHint("--issuer: "+inUse.Error(),
+			"Name an issuer that exists only for tests. The node's operator creates one with: mir admin issuer new NAME"))
+	}
 	o.Player, o.Verifier = world, world.NodeVerifier()
 	return nil
 }
@@ -173,13 +189,13 @@ func (t *nodesTarget) serveNames() (*testnet.Network, error) {
 		return nil, cli.WithHint(fmt.Sprintf("--https-listen %q is not a HOST:PORT", t.run.httpsListen),
 			"Write it like 127.0.0.1:8443.")
 	}
-	address, err := netip.ParseAddr(host)
-	if err != nil || address.IsUnspecified() {
+	ip, err := netip.ParseAddr(host)
+	if err != nil || ip.IsUnspecified() {
 		return nil, cli.WithHint(fmt.Sprintf("--https-listen %q: domains cannot point there", t.run.httpsListen),
 			"Give an address of this machine that the node reaches.")
 	}
 	served, err := testnet.Start(testnet.Options{
-		Suffix: t.run.suffix, DNSListen: t.run.dnsListen, HTTPSListen: t.run.httpsListen, Address: address,
+		Suffix: t.run.suffix, DNSListen: t.run.dnsListen, HTTPSListen: t.run.httpsListen, Address: ip,
 		Logger: cli.NewLogger(t.run.cmd.ErrOrStderr(), slog.LevelError),
 	})
 	if err != nil {

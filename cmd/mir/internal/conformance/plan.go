@@ -72,6 +72,11 @@ func (r *conformanceRun) plan(target conformanceTarget) (*conformancePlan, error
 			}
 		}
 	}
+	for i := range p.chosen {
+		if c := &p.chosen[i]; r.namesSection(c.Section()) { // the user has asked for its floods
+			c.Needs = slices.DeleteFunc(c.Needs, func(need cases.Need) bool { return need == cases.NeedOwnNode })
+		}
+	}
 	p.expected, err = r.expectedFailures(all)
 	return p, err
 }
@@ -147,6 +152,8 @@ var offerHints = map[cases.Need]string{
 		"events are optional",
 	cases.NeedDefaults:         "not with --attach: a cluster lifts the limits, barely caches keys, and allows loopback",
 	cases.NeedPrivateAddresses: "add --" + privateAddressesFlag + ". " + privateAddressesRisk,
+	cases.NeedOwnNode: "these cases flood the node. If it is yours, give --operator, or run them with " +
+		"--only hostile --only limits",
 }
 
 // report prints which cases will run, and why others will not.
