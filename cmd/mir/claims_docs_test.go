@@ -96,7 +96,7 @@ func TestClaimPrograms(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "secret.txt"), []byte("correct horse battery staple\r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	run("mir", "key", "new", "--out", "shop.pem")
+	run("mir", "key", "new")
 	const at = "2026-02-16T15:30:00Z"
 	for user, order := range map[string]string{"4711": "A-17", "Köln/7": "\"Tasse\\\" </b> grün\t☕\u007f\u2028\u0001 007"} {
 		event := filepath.Join(dir, "event.json")
@@ -105,7 +105,7 @@ func TestClaimPrograms(t *testing.T) {
 			`","timestamp":"`+at+`","metadata":{"order":"`+metadata+`"}}`), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		want := run("mir", "claim", "sign", "--key", "shop.pem", "--secret-file", "secret.txt", event)
+		want := run("mir", "claim", "sign", "--secret-file", "secret.txt", event)
 		for program, file := range map[string]string{"python3": "sign.py", "node": "sign.mjs", "php": "sign.php"} {
 			if got := run(program, file, user, at, order); got != want {
 				t.Errorf("%s signs\n%s, want\n%s", file, got, want)
@@ -118,9 +118,10 @@ func TestClaimProgramsStopWithoutTheirSecretOrKey(t *testing.T) {
 	testtier.Program(t, "python3")
 	t.Parallel()
 	_, dir := claimsPage(t)
-	const script = `mir key new --out good.pem
-for accident in 'rm secret.txt' 'echo > secret.txt' 'rm shop.pem' 'openssl pkey -in good.pem -pubout > shop.pem'; do
-	cp good.pem shop.pem
+	const script = `mir key new
+mv .mir/key.pem good.pem
+for accident in 'rm secret.txt' 'echo > secret.txt' 'rm .mir/key.pem' 'openssl pkey -in good.pem -pubout > .mir/key.pem'; do
+	cp good.pem .mir/key.pem
 	echo 'correct horse battery staple' > secret.txt
 	eval "$accident"
 	for program in 'python3 sign.py' 'node sign.mjs' 'php sign.php'; do

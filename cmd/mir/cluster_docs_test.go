@@ -37,8 +37,8 @@ func TestClusterPage(t *testing.T) {
 		}
 		return words
 	}
-	shop, old := key("shop.pem", protocol.DNS), key("old.pem", protocol.DNS, protocol.WellKnown)+" until 2026-06-01"
-	published := []string{"nothing", key("shop.pem", protocol.DNS, protocol.WellKnown), shop, shop + ", " + old, old, "nothing"}
+	shop, old := key(".mir/key.pem", protocol.DNS), key(".mir/old.pem", protocol.DNS, protocol.WellKnown)+" until 2026-06-01"
+	published := []string{"nothing", key(".mir/key.pem", protocol.DNS, protocol.WellKnown), shop, shop + ", " + old, old, "nothing"}
 	if len(lines) != len(published) {
 		t.Fatalf("%d lines, and %d are expected", len(lines), len(published))
 	}
@@ -84,7 +84,7 @@ func publishedAfter(t *testing.T, dir string, n int) string {
 	var keys []string
 	for _, k := range domain.Keys {
 		words := "?"
-		for _, file := range []string{"shop.pem", "old.pem"} {
+		for _, file := range []string{".mir/key.pem", ".mir/old.pem"} {
 			if public, err := keyfile.ReadPublic(filepath.Join(dir, file)); err == nil && protocol.EncodePublicKey(public) == k.Public {
 				words = file
 			}

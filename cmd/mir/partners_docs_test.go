@@ -46,7 +46,7 @@ func TestAuditPages(t *testing.T) {
 		}
 		pages += string(page)
 	}
-	pages += "```sh\nmir audit export --out shop.pem || grep PRIVATE shop.pem\nmir audit export --key-id key_0\n```"
+	pages += "```sh\nmir audit export --out .mir/key.pem || grep PRIVATE .mir/key.pem\nmir audit export --key-id key_0\n```"
 	pages += "```sh\nmir watch --alerts --type link.ended --cursor 0 --count 1\n" +
 		"! mir webhook add not-a-url --alerts --type link.accepted\n```"
 	runClusterPage(t, t.TempDir(), pages, "1 event over 0 days", `"events":1`, "enters this code", "not linked", "enters this code",

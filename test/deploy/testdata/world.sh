@@ -97,8 +97,8 @@ the_editor_signs_up() {
 
 # The main domain has an address, but no website yet.
 publish_the_main_key() {
-	publish "$(mir key publish news.example --key shop.pem --format dns)"
-	soon mir domain check news.example --key shop.pem
+	publish "$(mir key publish news.example --key .mir/key.pem --format dns)"
+	soon mir domain check news.example --key .mir/key.pem
 }
 
 the_main_domain_is_no_stranger() {
@@ -109,7 +109,7 @@ the_main_domain_is_no_stranger() {
 
 the_website_serves_the_key() {
 	mkdir -p /var/www/html/.well-known
-	mir key publish news.example --key shop.pem --created 2026-01-01 --format well-known >/var/www/html/.well-known/mir.json
+	mir key publish news.example --key .mir/key.pem --created 2026-01-01 --format well-known >/var/www/html/.well-known/mir.json
 	issue news.example /opt/website.crt /opt/website.key
 	cat >/opt/website.conf <<END
 daemon off;
@@ -167,7 +167,7 @@ the_node_is_quiet() {
 }
 
 lose_the_machine() {
-	LATER=$(claim 2 shop.pem | mir claim submit --json | tee later.json | grep -o 'claim_[0-9a-f]*')
+	LATER=$(claim 2 .mir/key.pem | mir claim submit --json | tee later.json | grep -o 'claim_[0-9a-f]*')
 	soon mir claim get "$LATER" --node https://peer.example
 	says 'lacks an entry that a receipt proves' mir restore "$BACKUP" --dry-run --receipt later.json
 	says 'would replace its data' mir restore "$BACKUP"
@@ -199,9 +199,9 @@ somebody_reports_a_text() {
 }
 the_text_is_withheld() { says 'Court order' mir lookup photo.txt && fails says Xyzzy mir lookup photo.txt; }
 the_text_is_back() { says Xyzzy mir lookup photo.txt; }
-five_minutes_pass() { mir admin forget "$DOMAIN" && claim 5 shop2.pem >new.json && mir claim submit new.json && soon mir claim submit new.json --node https://peer.example; }
+five_minutes_pass() { mir admin forget "$DOMAIN" && claim 5 .mir/key-2.pem >new.json && mir claim submit new.json && soon mir claim submit new.json --node https://peer.example; }
 the_thief_is_refused() {
-	claim 3 shop2.pem >thief.json
+	claim 3 .mir/key-2.pem >thief.json
 	says 'has been revoked' mir claim submit thief.json
 	says 'has been revoked' mir claim submit thief.json --node https://peer.example
 }
@@ -217,7 +217,7 @@ lose_the_key() {
 }
 
 the_peer_follows() {
-	NEWEST=$(claim "$(date +%s%N)" shop3.pem | mir claim submit --json | grep -o 'claim_[0-9a-f]*')
+	NEWEST=$(claim "$(date +%s%N)" .mir/key-3.pem | mir claim submit --json | grep -o 'claim_[0-9a-f]*')
 	soon mir claim get "$NEWEST" --node https://peer.example
 }
 
@@ -241,9 +241,9 @@ large_batch_passes() {
 }
 
 proxies() {
-	ONE=$(claim 5 shop3.pem)
+	ONE=$(claim 5 .mir/key-3.pem)
 	large_batch_passes
-	publish "$(mir key publish news.example --key shop3.pem --format dns)"
+	publish "$(mir key publish news.example --key .mir/key-3.pem --format dns)"
 	systemctl restart unbound
 	systemctl stop peer website # the proxies take port 443 at all addresses
 	sed -i -e '/^tls:/d' -e '/^listen:/d' -e 's/^# listen: 127/listen: 127/' -e 's/^# trusted/trusted/' \

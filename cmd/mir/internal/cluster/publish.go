@@ -40,7 +40,7 @@ func newPublishCommand() *cobra.Command {
 			"--status. --txt publishes TXT records at any name below the domain, such as the token that proves\n" +
 			"who owns it. The values that are given for a name replace those that --txt published there before.\n" +
 			"--address, --record, --document, --status and --rcode simulate a domain's mistakes, and need no key.",
-		Example: "  mir cluster publish shop.test --dir DIR --key shop.pem\n" +
+		Example: "  mir cluster publish shop.test --dir DIR --key .mir/key.pem\n" +
 			"  mir cluster publish news.test --dir DIR --txt _mir-verify.news.test=mir-verify=0123…\n" +
 			"  mir cluster publish shop.test --dir DIR --record 'mir-key TXT \"mir-key=…\"'   # at the wrong name\n" +
 			"  mir cluster publish shop.test --dir DIR --rcode SERVFAIL                       # DNS that fails",

@@ -21,7 +21,7 @@ func newKeyRotateCommand() *cobra.Command {
 		Long: "Creates a new key, signs a link with both keys, and submits the link to a node. Readers then see\n" +
 			"that the new key continues the old one. Publish the new key next; the old one stays valid.\n" +
 			"A spare key stays unpublished until you need it. For a key without a link, use `mir key new`.",
-		Example: "  mir key rotate shop.example.com --key .mir/key.pem --out key-2027.pem",
+		Example: "  mir key rotate shop.example.com --key .mir/key.pem --out .mir/key-2027.pem",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runKeyRotate(cmd, args[0]) },
 	}

@@ -39,7 +39,7 @@ func newRequestCommand() *cobra.Command {
 			"signed the claims or continue it (see `mir key link`).\n\n" + exitCodes,
 		Example: "  mir erasure request --user 4711 --user 4712\n" +
 			"  mir erasure request --user-file customers.txt\n" +
-			"  mir erasure request --subject SUBJECT --domain shop.example --key shop.pem",
+			"  mir erasure request --subject SUBJECT --domain shop.example --key .mir/key.pem",
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			order.Claims = args

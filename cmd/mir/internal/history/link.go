@@ -25,7 +25,8 @@ func NewLinkCommand() *cobra.Command {
 		Long: "Prints a code. Show it only to that user, because anybody who has the code can see who asks\n" +
 			"about the subject. If the subject is already linked, the command renews your signature for a year,\n" +
 			"and prints an address at which the user can replace the link.",
-		Example: "  mir link invite --user 4711\n  mir link invite --subject SUBJECT --domain shop.example --key shop.pem",
+		Example: "  mir link invite --user 4711\n" +
+			"  mir link invite --subject SUBJECT --domain shop.example --key .mir/key.pem",
 	}, invite)
 	invite.Flags().String("key", "", "PEM file of your domain's private key, if you sign your claims yourself")
 	invite.Flags().String("domain", "", "the domain of --key")
