@@ -58,6 +58,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/progress"
 	"mirnode/internal/base/retry"
 	"mirnode/internal/base/transport"
 	"mirnode/internal/format/reply"
@@ -182,6 +183,7 @@ type Request struct {
 
 	inMinutes bool // see PrecisionHeader
 	tellsWait bool // see WaitHeader
+	listens   bool // for reports of the node's progress
 }
 
 // sent returns the request in the form with which its answer is compared.
@@ -259,6 +261,9 @@ func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*ht
 		if c.runSource != "" {
 			request.Header.Set(RunSourceHeader, url.PathEscape(c.runSource))
 		}
+	}
+	if r.listens {
+		request.Header.Set(progress.AskHeader, progress.AskValue)
 	}
 	if r.inMinutes {
 		request.Header.Set(PrecisionHeader, "minute")

@@ -8,16 +8,19 @@ import (
 	"net/http"
 	"time"
 
+	"mirnode/internal/base/progress"
 	"mirnode/internal/format/reply"
 )
 
-// maxSilence is how long a stream may send nothing. A node sends an empty line every 20 seconds.
+// maxSilence is how long a stream may send nothing. A node that is working sends something every 20 seconds:
+// an empty line, or one of the signs in package progress.
 const maxSilence = 90 * time.Second
 
 var errSilent = errors.New("the node has sent nothing for 90 seconds")
 
 // Stream is [Client.Do] for answers of any length: it returns the body of a success as it arrives, which
-// the caller closes. What the node refuses is an *[Error]. Reading fails after 90 seconds of silence.
+// the caller closes. What the node refuses is an *[Error]. Waiting and reading fail after 90 seconds of silence,
+// but not while the node reports that it is still preparing the answer.
 //
 // The feed, a backup and the access log must have their media type, or the error wraps
 // [ErrAnswer]. Reading an export that ends within a row fails with [io.ErrUnexpectedEOF].
@@ -27,7 +30,8 @@ func (c *Client) Stream(ctx context.Context, r Request) (io.ReadCloser, error) {
 	defer s.silence.Stop()
 	unbounded := *c.http
 	unbounded.Timeout = 0
-	response, err := c.open(ctx, &unbounded, &r)
+	r.listens = true
+	response, err := c.open(progress.Listen(ctx, func() { s.silence.Reset(maxSilence) }), &unbounded, &r)
 	if err == nil && response.StatusCode != http.StatusOK {
 		body, _ := io.ReadAll(io.LimitReader(response.Body, MaxAnswerBytes)) // the status says enough
 		_ = response.Body.Close()
@@ -39,19 +43,23 @@ func (c *Client) Stream(ctx context.Context, r Request) (io.ReadCloser, error) {
 		cancel(nil)
 		return nil, err
 	}
-	s.connection = response.Body
-	if s.body, err = reply.Stream(r.sent(), response.Header.Get("Content-Type"), response.Body); err != nil {
+	s.body = response.Body
+	checked, err := reply.Stream(r.sent(), response.Header.Get("Content-Type"), s)
+	if err != nil {
 		_ = s.Close()
 		return nil, fmt.Errorf("%w: %w", ErrAnswer, err)
 	}
-	return s, nil
+	return struct {
+		io.Reader
+		io.Closer
+	}{checked, s}, nil
 }
 
+// stream is the body of an answer, which it ends after too long a silence.
 type stream struct {
-	body       io.Reader
-	connection io.Closer
-	silence    *time.Timer
-	cancel     context.CancelCauseFunc
+	body    io.ReadCloser
+	silence *time.Timer
+	cancel  context.CancelCauseFunc
 }
 
 func (s *stream) Read(p []byte) (int, error) {
@@ -62,5 +70,5 @@ func (s *stream) Read(p []byte) (int, error) {
 
 func (s *stream) Close() error {
 	defer s.cancel(nil)
-	return s.connection.Close()
+	return s.body.Close()
 }

@@ -61,6 +61,9 @@ func (a *API) StreamRows(s *wire.Stream, r *RowRequest, owners func() (_ []strin
 		if isLast || (!page.More && !s.Await(grown, "\n")) {
 			return
 		}
+		if !s.KeepAlive() { // a filter may match nothing in millions of rows
+			r.breakOff(s)
+		}
 	}
 }
 

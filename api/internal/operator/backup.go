@@ -5,15 +5,18 @@ import (
 	"time"
 
 	"mirnode/api/internal/wire"
+	"mirnode/internal/base/progress"
 )
 
 // adminBackup is GET /admin/backup. The node's key goes over a Unix socket alone: every user of a machine can reach
 // its loopback addresses.
 func (a *API) adminBackup(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/zstd")
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // checking the data can take minutes
-	out := &patientWriter{w: w}
-	err := a.Backup(r.Context(), out, listenerOf(r) == unixSocket)
+	ctx, stopReports := progress.Report(w, r) // checking and packing the data can take hours
+	defer stopReports()
+	out := &patientWriter{w: w, begin: stopReports}
+	err := a.Backup(ctx, out, listenerOf(r) == unixSocket)
+	stopReports()
 	switch {
 	case err == nil:
 		a.logOperator(r, http.StatusOK)
@@ -43,11 +46,15 @@ func (a *API) adminBackupSecrets(w http.ResponseWriter, r *http.Request) {
 // patientWriter gives each write a minute, however long all of them take.
 type patientWriter struct {
 	w     http.ResponseWriter
+	begin func() // is called before the first write
 	begun bool
 }
 
 func (p *patientWriter) Write(b []byte) (int, error) {
-	p.begun = true
+	if !p.begun {
+		p.begin()
+		p.begun = true
+	}
 	_ = http.NewResponseController(p.w).SetWriteDeadline(time.Now().Add(time.Minute)) // else the server's counts
 	return p.w.Write(b)
 }

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"mirnode/internal/base/progress"
 )
 
 // heartbeat is the longest silence of a stream. Proxies end idle connections after a minute.
@@ -30,6 +32,9 @@ type Stream struct {
 	ending <-chan struct{}
 	beat   *time.Ticker
 	Close  func()
+
+	takesFiller bool      // see KeepAlive
+	sent        time.Time // when the client last got something
 }
 
 // OpenStream begins an answer, unless the payer or the node has too many open. The caller calls
@@ -52,6 +57,7 @@ func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request, payer, con
 	all.open++
 	all.of[payer]++
 	s := &Stream{w: w, Ctx: r.Context(), ending: all.ending.Done(), beat: time.NewTicker(heartbeat)}
+	s.takesFiller, s.sent = progress.Asked(r), time.Now()
 	s.Close = func() {
 		s.beat.Stop()
 		all.mu.Lock()
@@ -75,7 +81,16 @@ func (s *Stream) Send(piece []byte) bool {
 		err = control.Flush()
 	}
 	_ = control.SetWriteDeadline(time.Time{}) // HTTP/2 would end an idle stream
+	if len(piece) > 0 {
+		s.sent = time.Now()
+	}
 	return err == nil
+}
+
+// KeepAlive sends a [progress.Filler] if the stream has been silent for a heartbeat, and the client has asked for that.
+// Call it while you search for the next piece. It reports whether the stream goes on.
+func (s *Stream) KeepAlive() bool {
+	return !s.takesFiller || time.Since(s.sent) < heartbeat || s.Send([]byte{progress.Filler})
 }
 
 // Await waits for ready, or sends idle once the next heartbeat is due. It reports whether the stream goes

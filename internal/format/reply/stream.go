@@ -9,8 +9,11 @@ import (
 	"io"
 	"mime"
 	"net/url"
+	"slices"
 	"strings"
 	"unicode"
+
+	"mirnode/internal/base/progress"
 )
 
 const (
@@ -49,7 +52,8 @@ func MediaType(r Request, contentType string) error {
 
 // Stream checks the [MediaType] of an answer of any length, and returns the reader for its body.
 // If an export does not end with a row and its line feed, that reader fails with [io.ErrUnexpectedEOF],
-// as it does when the connection breaks. Only NDJSON may be empty, because CSV has a header.
+// as it does when the connection breaks. Only NDJSON may be empty, because CSV has a header. The reader of
+// an export leaves out every [progress.Filler].
 func Stream(r Request, contentType string, body io.Reader) (io.Reader, error) {
 	if err := MediaType(r, contentType); err != nil {
 		return nil, err
@@ -72,8 +76,11 @@ type export struct {
 	tail  []byte // the last line that is not blank, and the white space after it
 }
 
-func (e *export) Read(p []byte) (int, error) {
-	n, err := e.body.Read(p)
+func (e *export) Read(p []byte) (n int, err error) {
+	for len(p) > 0 && n == 0 && err == nil {
+		n, err = e.body.Read(p)
+		n = len(slices.DeleteFunc(p[:n], func(b byte) bool { return b == progress.Filler }))
+	}
 	e.lines += bytes.Count(p[:n], []byte("\n"))
 	e.tail = append(e.tail, p[:n]...)
 	start := bytes.LastIndexByte(bytes.TrimRight(e.tail, "\r\n"), '\n') + 1

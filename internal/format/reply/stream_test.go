@@ -25,6 +25,8 @@ func TestAnExportEndsWithARow(t *testing.T) {
 		{"ndjson", "{\"a\":1}\n{\"a" + `{"message":"timed out"}` + "\n", false},
 		{"csv", "sequence,omitted\r\n", true},
 		{"csv", "sequence,omitted\r\n1,0\r\n", true},
+		{"csv", "sequence,omitted\r\n1,0\r\xff\xff\n\xff", true},
+		{"csv", "sequence,omitted\r\n1,0\r\xff", false},
 		{"csv", "", false},
 		{"csv", "sequence,omitted\r\n1,0\r", false},
 		{"csv", "sequence,omitted\r\n1,0\r\nBad Gateway\n", false},
