@@ -3,7 +3,8 @@ package mapped
 import "os"
 
 // file is a mapped file without a name. It is filled by ordinary writes, so that a full disk shows as
-// an error. In a sparse file, it would show only when the mapping is used, as a signal.
+// an error. In a sparse file, it would show only when the mapping is used, as a signal. That can still
+// happen on a file system such as btrfs, which needs new space for every overwrite.
 type file struct {
 	data    []byte   // must not be touched beyond the written bytes
 	writer  *os.File // is closed once the file is full, because the mapping keeps the file
