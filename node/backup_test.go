@@ -18,7 +18,9 @@ import (
 
 	"filippo.io/age"
 
+	"mirnode/client"
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/progress"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/traces"
@@ -40,6 +42,18 @@ func TestBackupWhileWriting(t *testing.T) {
 	})
 	_, archive := get(t, http.DefaultClient, n.Operator()+"/admin/backup")
 	writer.Wait()
+	operator, err := client.New(n.Operator(), client.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, tracker := progress.Track(t.Context())
+	progress.Begin(ctx, "nothing", 0)
+	body, err := operator.Stream(ctx, client.Request{Path: "/admin/backup"})
+	if err != nil || tracker.String() == "nothing" {
+		t.Fatalf("before a backup, the node reports %s (%v), want its progress", tracker, err)
+	}
+	_, _ = io.Copy(io.Discard, body)
+	body.Close()
 	later, foreign, otherKey := want, want, want
 	later.Receipts = append(later.Receipts, submit(t, public, claim(t, "shop.test", 999)))
 	foreign.Origin.Domain = "other.test"
@@ -171,6 +185,16 @@ func TestBackupsWithDamagePushNoWholeOneOut(t *testing.T) {
 	path := filepath.Join(network.config.DataDir, backup.LogFile)
 	data, err := os.ReadFile(path)
 	o.must(err, os.WriteFile(path, bytes.ReplaceAll(data, traces.Binary(rotten.Sig), make([]byte, 64)), 0o600))
+	const deleted = "This text is only in a free page."
+	db, err := kv.OpenBolt(filepath.Join(network.config.DataDir, backup.AuditFile), time.Second)
+	o.must(err)
+	o.must(db.Update(func(tx kv.Tx) error {
+		return tx.Bucket([]byte("meta")).Put([]byte("ballast"), bytes.Repeat([]byte(deleted), 1000))
+	}), db.Update(func(tx kv.Tx) error { return tx.Bucket([]byte("meta")).Delete([]byte("ballast")) }), db.Close())
+	forRepairs, err := backup.Folder{Dir: t.TempDir()}.Save(time.Now(), network.config.BackupSource().Write)
+	if o.must(err); traces.InBackup(t, forRepairs, deleted) == nil {
+		t.Error("a backup of damaged data has blank pages, want them kept for a repair")
+	}
 
 	network.config.Backup = node.Backup{Dir: whole.Dir, Every: 100 * time.Millisecond, Keep: 2}
 	var written atomic.Int32

@@ -179,7 +179,7 @@ func (b *Bolt) View(read func(Tx) error) error {
 		if err != nil {
 			return err
 		}
-		view := &boltTx{tx, b.file}
+		view := &boltTx{tx: tx, file: b.file}
 		defer b.End(view)
 		return read(view)
 	}))
@@ -195,7 +195,7 @@ func (b *Bolt) Begin(use func(Tx) error) error {
 		if err != nil {
 			return err
 		}
-		return use(&boltTx{tx, b.file})
+		return use(&boltTx{tx: tx, file: b.file})
 	}))
 }
 
@@ -238,7 +238,7 @@ func (b *Bolt) Update(write func(Tx) error) error {
 			return errors.Join(&CorruptError{File: b.path,
 				Reason: "its newest header was damaged while it was in use"}, tx.Rollback())
 		}
-		if err = write(&boltTx{tx, b.file}); err != nil {
+		if err = write(&boltTx{tx: tx, file: b.file}); err != nil {
 			err = errors.Join(err, tx.Rollback())
 		} else {
 			err = b.commit(tx)
@@ -335,6 +335,9 @@ func letGo(file *os.File) error {
 type boltTx struct {
 	tx   *bbolt.Tx
 	file *os.File
+
+	walked bool   // WalkPages has run
+	used   []bool // its result, by page; nil unless it has read all pages and found them whole
 }
 
 // boltBucket is bbolt's own type with the methods of the interface, so that a conversion costs

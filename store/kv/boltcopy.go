@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -27,12 +28,15 @@ func (t *boltTx) WalkPages(visit func(boltfile.Item) error) ([]boltfile.Fault, e
 	tx := t.tx
 	page := uint64(tx.DB().Info().PageSize)
 	root := uint64(tx.Cursor().Bucket().Root())
-	return boltfile.Tree{File: t.file, PageBytes: page, Root: root, Pages: uint64(tx.Size()) / page}.Walk(visit)
+	tree := boltfile.Tree{File: t.file, PageBytes: page, Root: root, Pages: uint64(tx.Size()) / page}
+	used, faults, err := tree.Survey(visit)
+	t.walked, t.used = true, used
+	return faults, err
 }
 
-// CheckPages is [Bolt.Walk] for the state of a view.
-func (t *boltTx) CheckPages() error {
-	faults, err := t.WalkPages(nil)
+// CheckPages is [Bolt.Walk] for the state of a view. It also fails when ctx ends.
+func (t *boltTx) CheckPages(ctx context.Context) error {
+	faults, err := t.WalkPages(boltfile.Counting(ctx, t.tx.DB().Path()))
 	if len(faults) > 0 {
 		return &CorruptError{File: t.tx.DB().Path(), Reason: faults[0].String()}
 	}
@@ -41,7 +45,7 @@ func (t *boltTx) CheckPages() error {
 
 // Walk reads every key and value, and so returns a *CorruptError for any page that cannot be read.
 func (b *Bolt) Walk() error {
-	return b.View(func(tx Tx) error { return tx.(*boltTx).CheckPages() })
+	return b.View(func(tx Tx) error { return tx.(*boltTx).CheckPages(context.Background()) })
 }
 
 // Compact replaces the file by one without free pages, in one step. Nothing may write meanwhile, and afterwards b must

@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+
+	"mirnode/internal/base/progress"
 )
 
 func bucketAt(tx Tx, path [][]byte) Bucket {
@@ -46,8 +48,9 @@ func Copy(ctx context.Context, from, to DB) error {
 
 // CopyView is Copy for the state of an open view.
 func CopyView(ctx context.Context, source Tx, to DB) error {
+	stage := progress.Begin(ctx, "copying the data", 0)
 	for _, path := range source.Paths() {
-		if err := copyBucket(ctx, bucketAt(source, path), to, path); err != nil {
+		if err := copyBucket(ctx, bucketAt(source, path), to, path, stage); err != nil {
 			return err
 		}
 	}
@@ -55,7 +58,7 @@ func CopyView(ctx context.Context, source Tx, to DB) error {
 }
 
 // copyBucket reads only between its writes, because a read that fails would end a write with a panic.
-func copyBucket(ctx context.Context, from Bucket, to DB, path [][]byte) error {
+func copyBucket(ctx context.Context, from Bucket, to DB, path [][]byte, stage *progress.Stage) error {
 	var last []byte
 	sequence := from.Sequence()
 	err := to.Update(func(tx Tx) error {
@@ -71,6 +74,7 @@ func copyBucket(ctx context.Context, from Bucket, to DB, path [][]byte) error {
 	for k, v := cursor.Seek(append(last, 0)); k != nil && err == nil; {
 		var pairs [][2][]byte
 		for size := 0; k != nil && size < copyBytes; k, v = cursor.Next() {
+			stage.Add(len(k) + len(v))
 			if size += len(k) + len(v); v != nil { // bbolt lists a bucket without a value
 				pairs = append(pairs, [2][]byte{k, v})
 			}

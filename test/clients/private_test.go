@@ -156,6 +156,11 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 	if links := anna.must("GET", "/links", nil)["links"].([]any); len(links) > 0 {
 		t.Errorf("links after the erasure: %v", links)
 	}
+	afterErasure := regexp.MustCompile(`(?m)^/.*`).FindString(mir("/", "backup", t.TempDir(), "--operator", c.Node(0).Operator))
+	before, after := traces.InBackup(t, beforeErasure, claim.Subject), traces.InBackup(t, afterErasure, claim.Subject)
+	if before == nil || after != nil {
+		t.Errorf("backups have the subject in %v before the erasure and in %v after it, want it only before", before, after)
+	}
 	for _, backup := range []string{beforeErasure, beforeChoice} {
 		mirrored()
 		c.Must(c.Stop(0))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/progress"
 	"mirnode/internal/testkit/bubble"
 )
 
@@ -86,6 +87,8 @@ func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
 			t.Errorf("an incomplete download leaves %v, want no file", files)
 		}
 
+		testSlowBackups(d)
+
 		// A repeat gets past the item that the first run has dealt with.
 		d.keep(`FIRST=claim_\w+`, d.must("claim submit claims.ndjson --json"))
 		d.write("more.ndjson", d.must("claim sign events.csv --guessable-ids --key first.pem --domain $DOMAIN"))
@@ -96,4 +99,38 @@ func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
 		d.expect(noTrouble, erase, 1, d.values["FIRST"]+": this claim was erased")
 		d.expect(noTrouble, "claim get $SECOND", 1, "erased")
 	})
+}
+
+// testSlowBackups has the node behind the desk's proxy work for some time before it sends a backup.
+func testSlowBackups(d *desk) {
+	node := d.proxy.node
+	var meanwhile http.HandlerFunc
+	d.values["SLOW"] = bubble.NewServer(d.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/admin/backup" {
+			meanwhile(w, r)
+		}
+		node.ServeHTTP(w, r)
+	})).URL
+	meanwhile = func(w http.ResponseWriter, r *http.Request) {
+		_, stop := progress.Report(w, r)
+		defer stop()
+		time.Sleep(100 * time.Second) // in virtual time
+	}
+	d.must("backup slow --operator $SLOW")
+
+	for _, stops := range []http.HandlerFunc{
+		func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
+		func(http.ResponseWriter, *http.Request) {},
+	} {
+		meanwhile = func(w http.ResponseWriter, r *http.Request) {
+			_, stop := progress.Report(w, r)
+			stop()
+			stops(w, r)
+			panic(http.ErrAbortHandler)
+		}
+		got := d.expect(noTrouble, "backup stopped --operator $SLOW", 3, "the node stopped answering during the backup")
+		if files, _ := os.ReadDir("stopped"); len(files) > 0 || !strings.Contains(got.messages, "No backup was saved") {
+			d.t.Errorf("%v\nIt leaves %v, want no file, and a message that says so", got, files)
+		}
+	}
 }

@@ -16,10 +16,14 @@ package boltfile
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
+
+	"mirnode/internal/base/progress"
 )
 
 const (
@@ -56,6 +60,15 @@ type Item struct {
 	Sequence   uint64 // of a bucket
 }
 
+// Counting returns a visitor that only reports the progress of a walk through a file, and ends the walk when ctx ends.
+func Counting(ctx context.Context, path string) func(Item) error {
+	stage := progress.Begin(ctx, "checking the pages of "+filepath.Base(path), 0)
+	return func(item Item) error {
+		stage.Add(len(item.Key) + len(item.Value))
+		return ctx.Err()
+	}
+}
+
 // Fault is a damaged page. Keys in it and below it may be missing or wrong.
 type Fault struct {
 	Path [][]byte // the bucket that the page belongs to; empty for the list of buckets
@@ -88,15 +101,26 @@ func (f Fault) String() string {
 // pages. It does not notice a changed value, or a changed key that keeps its place in the order. visit
 // may be nil, and the error is the first that it returns.
 func (t Tree) Walk(visit func(Item) error) ([]Fault, error) {
-	w := &walk{Tree: t, visit: visit, seen: make([]bool, t.Pages)}
+	_, faults, err := t.Survey(visit)
+	return faults, err
+}
+
+// Survey is [Tree.Walk], and also says for each page whether it belongs to the tree. used is nil after a fault or an
+// error, because the walk may then have missed pages.
+func (t Tree) Survey(visit func(Item) error) (used []bool, _ []Fault, _ error) {
+	w := &walk{Tree: t, visit: visit, seen: make([]bool, t.Pages), used: make([]bool, t.Pages)}
 	w.page(t.Root, place{})
-	return w.faults, w.err
+	if len(w.faults) > 0 || w.err != nil {
+		return nil, w.faults, w.err
+	}
+	return w.used, nil, nil
 }
 
 type walk struct {
 	Tree
 	visit  func(Item) error
 	seen   []bool   // by page
+	used   []bool   // like seen, but with the further pages that a page fills
 	above  []uint64 // the pages from the root to the current one
 	faults []Fault
 	err    error
@@ -128,13 +152,16 @@ func (w *walk) read(number uint64) []byte {
 	if _, err := w.File.ReadAt(page, offset); err != nil || order.Uint64(page) != number {
 		return nil
 	}
-	w.seen[number] = true
+	w.seen[number], w.used[number] = true, true
 	overflow := uint64(order.Uint32(page[12:]))
 	if overflow == 0 {
 		return page
 	}
 	if overflow > maxOverflow || number+overflow >= w.Pages {
 		return nil
+	}
+	for further := range overflow {
+		w.used[number+1+further] = true
 	}
 	page = make([]byte, (1+overflow)*w.PageBytes)
 	if _, err := w.File.ReadAt(page, offset); err != nil {

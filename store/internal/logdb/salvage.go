@@ -32,7 +32,7 @@ func (l *File) DamagedPages(ctx context.Context, tx kv.Tx) ([]boltfile.Fault, er
 	if !file {
 		return nil, nil
 	}
-	faults, err := view.WalkPages(func(boltfile.Item) error { return ctx.Err() })
+	faults, err := view.WalkPages(boltfile.Counting(ctx, l.Path))
 	for _, fault := range faults {
 		mendable := within(fault.Path, 1, flatBuckets...) || within(fault.Path, 1, EntriesBucket, TilesBucket) ||
 			within(fault.Path, 2, StateBucket)

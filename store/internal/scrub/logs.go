@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"mirnode/internal/base/progress"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/logdb"
@@ -55,8 +56,10 @@ func (s *scrub) tree(ctx context.Context, log *logtree.Stored) error {
 	// Load has compared the edge with a checkpoint of the whole log. A mirror's may be shorter.
 	shorter := log.Checkpoint.Size > 0 && log.Checkpoint.Size < log.Size
 	var signed translog.Frontier
+	stage := progress.Begin(ctx, fmt.Sprint("checking log ", log.Number), int64(log.Size))
 	for start := uint64(0); start < log.Size && ctx.Err() == nil; start += translog.TileWidth {
 		end := min(start+translog.TileWidth, log.Size)
+		stage.Add(int(end - start))
 		if end-start == translog.TileWidth {
 			if _, err := tree.Tile(0, start/translog.TileWidth); err != nil {
 				return err

@@ -10,6 +10,7 @@ import (
 	"context"
 	"fmt"
 
+	"mirnode/internal/base/progress"
 	"mirnode/internal/format/damage"
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
@@ -101,7 +102,9 @@ func (s *scrub) records(ctx context.Context) error {
 	}
 	cursor := s.file.Records(s.tx)
 	var r envelope.Decoded
+	stage := progress.Begin(ctx, "checking the records", int64(end.Seq))
 	for seq := uint64(1); seq <= end.Seq && ctx.Err() == nil; seq++ {
+		stage.Add(1)
 		if len(s.Harmless) > 0 { // a damaged page can mislead a search, so find each record as a look-up does
 			cursor = s.file.Records(s.tx)
 		}
@@ -113,6 +116,7 @@ func (s *scrub) records(ctx context.Context) error {
 	}
 	s.Records = len(s.Damaged)
 	if private, exists := privatedb.Open(s.tx); exists {
+		progress.Begin(ctx, "checking the private events", 0)
 		s.PrivateClaims = private.CountDamaged()
 	}
 	if s.Terms = s.Terms || !logdb.TermsWhole(s.tx); s.Terms {

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"mirnode/internal/base/progress"
 	"mirnode/internal/base/wait"
 	"mirnode/store/kv"
 )
@@ -55,6 +56,7 @@ func (s *Server) beginSnapshot(ctx context.Context) (*pgxpool.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
+		progress.Begin(ctx, "waiting for another backup", 0)
 		if !wait.For(ctx, turnPause) {
 			return nil, ctx.Err()
 		}

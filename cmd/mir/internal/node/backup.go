@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -124,15 +125,14 @@ func backupWriter(
 	}
 	running.api, err = operator.Node()
 	return func(w io.Writer) error {
-		body, err := running.api.Stream(cmd.Context(), client.Request{Path: "/admin/backup"})
-		if err != nil {
-			return operator.Explain(err)
+		fetch := func(ctx context.Context) error { return fetchBackup(ctx, operator, running.api, w) }
+		if err := cli.ShowProgress(cmd, fetch); err != nil {
+			return err
 		}
-		err = receiveBackup(w, body)
 		if _, status, _, err := askStatus(cmd); err == nil && status.Machine.Scrub != nil {
 			*findings = status.Machine.Scrub.Damage
 		}
-		return cmp.Or(err, body.Close())
+		return nil
 	}, running, err
 }
 
@@ -157,10 +157,12 @@ func backUpDatabase(cmd *cobra.Command, config *node.Config, w io.Writer, findin
 }
 
 func backUp(cmd *cobra.Command, source backup.Source, want backup.Expect, w io.Writer, findings *[]string) error {
-	view, err := source.View(cmd.Context(), want)
-	if err != nil {
-		return err
-	}
-	*findings = view.Damage.Lines()
-	return view.Write(cmd.Context(), w, 0)
+	return cli.ShowProgress(cmd, func(ctx context.Context) error {
+		view, err := source.View(ctx, want)
+		if err != nil {
+			return err
+		}
+		*findings = view.Damage.Lines()
+		return view.Write(ctx, w, 0)
+	})
 }

@@ -1,14 +1,32 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
+	"net/url"
 
 	"github.com/klauspost/compress/zstd"
 
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/progress"
 )
+
+// fetchBackup has a running node make a backup, and waits for as long as the node is working on it.
+func fetchBackup(ctx context.Context, operator *cli.Client, api *client.Client, w io.Writer) error {
+	body, err := api.Stream(ctx, client.Request{Path: "/admin/backup"})
+	if failed, isSilent := errors.AsType[*url.Error](err); isSilent && ctx.Err() == nil {
+		return cli.Unreachable(cli.WithHint("the node stopped answering during the backup: "+failed.Err.Error(),
+			"No backup was saved. Check `mir status` and the node's log, and then run the command again."))
+	}
+	if err != nil {
+		return operator.Explain(err)
+	}
+	err = receiveBackup(w, io.TeeReader(body, progress.Begin(ctx, "receiving the backup", 0)))
+	return cmp.Or(err, body.Close())
+}
 
 // receiveBackup copies a backup from a node, and decompresses it on the way to check that it is whole.
 // A proxy may end the answer early without an error, and once the backup is encrypted, only a restore

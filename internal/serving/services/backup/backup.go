@@ -5,6 +5,9 @@
 // from log.db; so are the master key, the last signed checkpoint and the file of revocations, which
 // must not be where the data is. An encrypted backup has the settings and the master key before its
 // archive: see package internal/format/recovery.
+//
+// The free pages of the files are blank in a backup, so it has nothing that was erased. Damaged data is the exception:
+// it is copied as it is, because a repair may need those pages.
 package backup
 
 import (
@@ -24,6 +27,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"mirnode/internal/base/progress"
 	"mirnode/store/kv"
 )
 
@@ -75,7 +79,9 @@ func openIfThere(dir, name string) (*kv.Bolt, error) {
 	return kv.OpenBolt(path, time.Second)
 }
 
-func pack(w io.Writer, files map[string]kv.Snapshot) error {
+// pack writes the archive of some files. It only reports its progress to ctx, so w has to fail when that ends.
+func pack(ctx context.Context, w io.Writer, files map[string]kv.Snapshot) error {
+	stage := progress.Begin(ctx, "packing the data", sizeOf(files))
 	compressed, err := zstd.NewWriter(w, zstd.WithEncoderConcurrency(1)) // the other cores are the node's
 	if err != nil {
 		return err
@@ -90,10 +96,17 @@ func pack(w io.Writer, files map[string]kv.Snapshot) error {
 		if err := archive.WriteHeader(&header); err != nil {
 			return err
 		}
-		if _, err := file.WriteTo(io.MultiWriter(archive, sum)); err != nil {
+		if _, err := file.WriteTo(io.MultiWriter(archive, sum, stage)); err != nil {
 			return err
 		}
 		sums = fmt.Appendf(sums, "%x  %s\n", sum.Sum(nil), name)
 	}
 	return errors.Join(archive.Close(), compressed.Close())
+}
+
+func sizeOf(files map[string]kv.Snapshot) (size int64) {
+	for _, file := range files {
+		size += file.Size()
+	}
+	return size
 }

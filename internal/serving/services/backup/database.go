@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"mirnode/internal/base/disk"
+	"mirnode/internal/base/progress"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )
@@ -34,12 +36,10 @@ func dbName(file string) string { return strings.TrimSuffix(filepath.Base(file),
 // without data gets none.
 func (v *View) copyDatabase(ctx context.Context) (map[string]kv.DB, error) {
 	d := v.source.Database
-	select {
-	case d.turn <- struct{}{}:
-		v.release = append(v.release, func() { <-d.turn })
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	if err := d.awaitTurn(ctx); err != nil {
+		return nil, err
 	}
+	v.release = append(v.release, func() { <-d.turn })
 	if err := CheckCurrent(d.server); err != nil {
 		return nil, err
 	}
@@ -64,6 +64,20 @@ func (v *View) copyDatabase(ctx context.Context) (map[string]kv.DB, error) {
 		return nil, ErrNoData
 	}
 	return copies, err
+}
+
+// awaitTurn waits until no other view is open. That wait counts as progress, however long the other backup takes.
+func (d *Database) awaitTurn(ctx context.Context) error {
+	for {
+		select {
+		case d.turn <- struct{}{}:
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(time.Second):
+			progress.Begin(ctx, "waiting for another backup", 0)
+		}
+	}
 }
 
 // sparing is a DB that takes no more writes once the disk of a folder is almost full.

@@ -94,8 +94,8 @@ func (v *View) openDatabase(name string, db kv.DB) error {
 
 func (v *View) check(ctx context.Context, want Expect) (err error) {
 	for _, name := range besideLog {
-		if file, there := v.files[name].(interface{ CheckPages() error }); there {
-			if err := sortOut(&v.Damage.Files, name, file.CheckPages()); err != nil {
+		if file, there := v.files[name].(interface{ CheckPages(context.Context) error }); there {
+			if err := sortOut(&v.Damage.Files, name, file.CheckPages(ctx)); err != nil {
 				return err
 			}
 		}
@@ -135,26 +135,28 @@ var errSlow = errors.New("the destination is too slow, and the node's disk has n
 func (v *View) Write(ctx context.Context, w io.Writer, free uint64) error {
 	defer v.Close()
 	w = untilDone{ctx, w}
+	if v.Damage.Lines() == nil { // otherwise a free page may have the only good copy of something
+		for name, file := range v.files {
+			v.files[name] = kv.WithoutFreePages(file)
+		}
+	}
 	if len(v.source.Open) == 0 { // nobody writes, so the view costs nothing
-		return pack(w, v.files)
+		return pack(ctx, w, v.files)
 	}
-	var size int64
-	for _, file := range v.files {
-		size += file.Size()
-	}
+	size := sizeOf(v.files)
 	if free/2 > uint64(size) {
 		if spool, err := os.CreateTemp(v.source.Dir, atomicfile.Unfinished); err == nil {
 			return errors.Join(v.writeThrough(ctx, spool, w), spool.Close())
 		}
 	}
-	return v.writeWithin(directPatience+time.Duration(size/directRate)*time.Second, w)
+	return v.writeWithin(ctx, directPatience+time.Duration(size/directRate)*time.Second, w)
 }
 
 func (v *View) writeThrough(ctx context.Context, spool *os.File, w io.Writer) error {
 	if err := os.Remove(spool.Name()); err != nil { // so that a crash leaves nothing
 		return err
 	}
-	if err := pack(untilDone{ctx, spool}, v.files); err != nil {
+	if err := pack(ctx, untilDone{ctx, spool}, v.files); err != nil {
 		return err
 	}
 	v.Close()
@@ -166,14 +168,14 @@ func (v *View) writeThrough(ctx context.Context, spool *os.File, w io.Writer) er
 }
 
 // writeWithin closes the view when the time is up, even if w hangs.
-func (v *View) writeWithin(limit time.Duration, w io.Writer) error {
+func (v *View) writeWithin(ctx context.Context, limit time.Duration, w io.Writer) error {
 	out, in := io.Pipe()
 	defer time.AfterFunc(limit, func() { in.CloseWithError(errSlow) }).Stop()
 	closed := make(chan struct{})
 	go func() {
 		defer close(closed)
 		defer v.Close()
-		in.CloseWithError(pack(in, v.files))
+		in.CloseWithError(pack(ctx, in, v.files))
 	}()
 	_, err := io.Copy(w, out)
 	_ = out.CloseWithError(err) // closing a pipe cannot fail
