@@ -51,6 +51,9 @@ func connect(e environment) (*process, error) {
 	dir, _ := filepath.Abs(c.DataDir)
 	p := &process{environment: e, name: host + ":" + dir, db: db, folder: folder, relay: relay}
 	p.backups = backup.NewDatabase(db)
+	p.backups.OpenReader = func() (*postgres.Server, error) {
+		return postgres.Open(c.Store.URL, postgres.Options{Existing: true})
+	}
 	p.lease = lease.NewKeeper(db, p, lease.Options{
 		Name: p.name, Lock: lockName(folder), Shared: sharedSettings(c, key), Now: c.Now,
 	})

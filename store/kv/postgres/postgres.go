@@ -34,6 +34,7 @@ type Server struct {
 	schemaName string
 	schema     string // quoted
 	vouched    bool
+	existing   bool // see Options.Existing
 	standbys   standbys
 	settled    settledSessions
 	unsafe     atomic.Pointer[error] // see CheckReplication
@@ -62,7 +63,8 @@ type Options struct {
 	// SameLog reports whether the holder of a lease signs the same log as the caller. If it is set,
 	// Open fails when it finds that log in another schema on the user's default search path.
 	SameLog func(Holder) bool
-	// Existing makes Open fail with ErrNoSchema instead of creating the node's tables.
+	// Existing is for a caller that only has to read. Open then fails with ErrNoSchema instead of creating the node's
+	// tables, and accepts a primary that takes no writes.
 	Existing bool
 	// Logger is told of the optional changes to the schema that have failed. It may be nil.
 	Logger *slog.Logger
@@ -79,7 +81,10 @@ func Open(address string, o Options) (*Server, error) {
 	if err := readPassword(config.ConnConfig); err != nil {
 		return nil, err
 	}
-	s := &Server{vouched: o.Synchronous, asked: make(chan *glance, maxGlanced)}
+	if o.Existing {
+		config.ConnConfig.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsPrimary
+	}
+	s := &Server{vouched: o.Synchronous, existing: o.Existing, asked: make(chan *glance, maxGlanced)}
 	s.standbys.neverPromoted = slices.Clone(o.NeverPromoted)
 	s.schemaName = takeSchema(config.ConnConfig)
 	s.schema = quote(s.schemaName)

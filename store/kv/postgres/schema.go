@@ -34,9 +34,9 @@ func quote(name string) string {
 func (s *Server) migrate(config *pgx.ConnConfig, o Options) error {
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
-	conn, err := pgx.ConnectConfig(ctx, config)
+	conn, err := connectFirst(ctx, config)
 	if err != nil {
-		return unavailable(advised(err))
+		return unavailable(err)
 	}
 	defer conn.Close(ctx) //nolint:errcheck // all is committed
 	if err := requireOwnSessions(ctx, conn); err != nil {
@@ -51,7 +51,7 @@ func (s *Server) migrate(config *pgx.ConnConfig, o Options) error {
 		return unavailable(err)
 	}
 	if o.Existing {
-		if err := requireTables(ctx, conn); err != nil {
+		if current, err := s.requireTables(ctx, conn); current || err != nil {
 			return err
 		}
 	}
@@ -83,13 +83,24 @@ func (s *Server) migrate(config *pgx.ConnConfig, o Options) error {
 // ErrNoSchema means that a database does not have a node's tables.
 var ErrNoSchema = errors.New("the database does not have the node's tables")
 
-func requireTables(ctx context.Context, conn *pgx.Conn) error {
-	var missing bool
-	err := conn.QueryRow(ctx, "SELECT to_regclass('version') IS NULL").Scan(&missing)
-	if err == nil && missing {
-		return ErrNoSchema
+// requireTables reports whether the node's tables have the current version, and writes nothing. It asks the
+// catalogue, because the search path hides a schema that the user may not use.
+func (s *Server) requireTables(ctx context.Context, conn *pgx.Conn) (current bool, _ error) {
+	var found bool
+	err := conn.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+		WHERE n.nspname = $1::name AND c.relname = 'version')`, s.schemaName).Scan(&found)
+	switch {
+	case err != nil:
+		return false, unavailable(err)
+	case !found:
+		return false, ErrNoSchema
 	}
-	return unavailable(err)
+	if err := s.verifySchema(ctx, conn); err != nil {
+		return false, err
+	}
+	var version int
+	err = conn.QueryRow(ctx, "SELECT n FROM version").Scan(&version)
+	return version == len(migrations), unavailable(err)
 }
 
 // setReplicaIdentity lets the tables without a primary key be updated while they are published for

@@ -60,7 +60,9 @@ func (s *Server) settle(ctx context.Context, conn *pgx.Conn) error {
 		return err
 	}
 	if !survivor && !isPromotedStandby(ctx, conn) {
-		if err := awaitStandby(ctx, conn); err != nil {
+		err := awaitStandby(ctx, conn)
+		onlyReads := s.existing && IsReadOnly(err) // nothing is signed on the strength of what it sees
+		if err != nil && !onlyReads {
 			return err
 		}
 	}

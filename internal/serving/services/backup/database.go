@@ -20,6 +20,10 @@ var ErrNoData = errors.New("the database has no data to back up: check store.url
 // Database is PostgreSQL as the source of backups. A [View] of it is a copy in scratch files, so it holds no
 // snapshot while it is checked and written. Only one view is open at a time, which bounds the disk that they use.
 type Database struct {
+	// OpenReader connects with [postgres.Options.Existing]. A backup uses it if the database has become read-only, so
+	// that the node's own server refuses it. It may be nil.
+	OpenReader func() (*postgres.Server, error)
+
 	server *postgres.Server
 	turn   chan struct{} // has a value while a view is open
 }
@@ -40,7 +44,16 @@ func (v *View) copyDatabase(ctx context.Context) (map[string]kv.DB, error) {
 		return nil, err
 	}
 	v.release = append(v.release, func() { <-d.turn })
-	if err := CheckCurrent(d.server); err != nil {
+	server := d.server
+	err := CheckCurrent(server)
+	if postgres.IsReadOnly(err) && d.OpenReader != nil {
+		if server, err = d.OpenReader(); err != nil {
+			return nil, err
+		}
+		defer server.Close()
+		err = CheckCurrent(server)
+	}
+	if err != nil {
 		return nil, err
 	}
 	var names []string
@@ -48,7 +61,7 @@ func (v *View) copyDatabase(ctx context.Context) (map[string]kv.DB, error) {
 	for _, file := range databases {
 		names, files[dbName(file)] = append(names, dbName(file)), file
 	}
-	err := d.server.Snapshot(ctx, names, func(name string, view kv.Tx) error {
+	err = server.Snapshot(ctx, names, func(name string, view kv.Tx) error {
 		if view.Paths() == nil {
 			return nil
 		}
