@@ -181,7 +181,7 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 		t.Errorf("a dry run has created %s, want it to restore nothing", machine)
 	}
 	s.says(s.run("restore", s.dir, "--recovery", asMailed), "The newest backup is "+archive, "!contains no settings",
-		"Choices of private events. Ask the shops before you start the node")
+		"Choices of public events. Tell the shops", "!permanently public")
 	s.says(read(later), "spam.test")
 	if info, err := os.Stat(masterKey); err != nil || info.Mode().Perm() != 0o600 || read(masterKey) != key {
 		t.Errorf("the master key was not restored as it was: %v, %v", info, err)

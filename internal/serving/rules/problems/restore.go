@@ -42,9 +42,8 @@ var notJournalled = []reviewItem{
 
 // journalled lists what the node repeats by itself if it has its file of revocations.
 var journalled = []reviewItem{
-	{withIssuers, "Choices of private events. Ask the shops before you start the node, or at once if it is running. " +
-		"A shop that chose them after the backup must send nothing until it has run " +
-		"`mir issuer events start --private` again, or its events become permanently public."},
+	{withIssuers, "Choices of public events. Tell the shops that had them to choose them again with " +
+		"`mir issuer events start --public`. Until then, their new events stay private."},
 	{withIssuers, "API keys that were revoked or rotated: mir admin issuer show ID"},
 	{withAccounts, "Accounts that were deleted: mir admin account list"},
 	{withAccounts, "Invitations that were withdrawn: mir admin account invitations"},
