@@ -35,6 +35,37 @@ func (n *Node) lockSignedFile() error {
 	return nil
 }
 
+// signedNotePause is the wait before the node looks again for its first checkpoint in origin.signed_file.
+const signedNotePause = time.Minute
+
+// openSignedNote keeps the note by which a later start recognises a copy of the data folder. A node that stops soon
+// after its first checkpoint writes the note then.
+func (p *parts) openSignedNote(context.Context) (view.Part, error) {
+	const failure = "data_dir cannot be marked, so the node may not notice when a copy of it is put back"
+	opened := p.federation.Confirmed()
+	step := func(context.Context) (time.Duration, error) {
+		if settled, err := p.config.NoteSigned(); err != nil || !settled {
+			return signedNotePause, err
+		}
+		return view.Idle, nil
+	}
+	stop := func() error {
+		select {
+		case <-opened:
+		default:
+			return nil
+		}
+		if p.dataIsMissing() { // the note must not be about other files
+			return nil
+		}
+		if _, err := p.config.NoteSigned(); err != nil {
+			p.logger.Warn(failure, "error", err)
+		}
+		return nil
+	}
+	return view.Part{Jobs: []view.Job{{Failure: failure, Step: step, After: opened}}, Close: stop}, nil
+}
+
 // openGuard prepares the check that this process is not a copy of a running node. [parts.work] runs it.
 func (p *parts) openGuard(context.Context) (view.Part, error) {
 	c := p.config

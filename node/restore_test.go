@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/disk"
 	"mirnode/internal/base/pemfile"
 	"mirnode/node"
 	"mirnode/protocol"
@@ -161,5 +162,89 @@ func TestANodeWithoutPeersDoesNotContinueItsLogOnANewMachine(t *testing.T) {
 				t.Errorf("the restored node's receipt is of the log %q, want %s/2", newLog, oldLog)
 			}
 		})
+	}
+}
+
+func TestACopyOfTheFolderCountsAsRestored(t *testing.T) {
+	t.Parallel()
+	network, o := newTestNetwork(t), &operated{t: t}
+	network.publish(t, "shop.test")
+	c := &network.config
+	serve := func(i int) translog.Receipt {
+		n := network.run(t)
+		receipt := submit(t, &child{url: n.URL()}, claim(t, "shop.test", i))
+		o.must(n.stop())
+		return receipt
+	}
+	refusal := func() string {
+		n, err := node.New(t.Context(), *c, slog.New(slog.DiscardHandler))
+		if err == nil {
+			o.must(n.Close())
+		}
+		return textOf(err)
+	}
+	serve(1)
+	older := c.DataDir
+	putBack := func() { // on a machine that lacks the files beside the folder
+		c.DataDir = filepath.Join(t.TempDir(), "node")
+		o.must(os.CopyFS(c.DataDir, os.DirFS(older)))
+	}
+
+	putBack()
+	o.says(refusal(), "may be an older copy", c.DataDir+".signed", "origin.epoch to 2")
+	c.Origin.SignedFile = filepath.Join(t.TempDir(), "checkpoints")
+	for range 2 { // the first start leaves an empty file
+		o.says(refusal(), "may be an older copy", c.Origin.SignedFile)
+	}
+	c.Origin.SignedFile, c.Peers.Domains = "", []string{"peer.test"}
+	if why := refusal(); why != "" {
+		t.Errorf("a node with peers is refused with %q, want it to start", why)
+	}
+	c.Peers.Domains = nil
+	o.says(refusal(), "may be an older copy") // no peer has answered
+
+	c.Origin.Epoch = 2
+	if log, _ := translog.NoteOrigin(serve(2).Checkpoint); !strings.HasSuffix(log, "/2") {
+		t.Errorf("the copy's receipt is of the log %q, want the second one", log)
+	}
+
+	putBack()
+	c.Origin.Epoch, c.Origin.StartAlone = 1, true
+	o.must(network.run(t).stop())
+	c.Origin.StartAlone = false
+	serve(3)
+
+	putBack()
+	c.Origin.SignedFile = older + ".signed"
+	serve(4)
+
+	putBack()
+	c.Origin.SignedFile = ""
+	o.must(os.Remove(filepath.Join(c.DataDir, "signed-outside"))) // as an earlier release leaves the folder
+	serve(5)
+}
+
+// In a container, data_dir may be the only volume, and the files beside it vanish with the container.
+func TestARecreatedContainerAsksNothing(t *testing.T) {
+	t.Parallel()
+	network, o := newTestNetwork(t), &operated{t: t}
+	network.publish(t, "shop.test")
+	var volume string
+	container := t.TempDir()
+	for _, parent := range []string{"/dev/shm", "/var/tmp", "/tmp"} {
+		if volume == "" && !disk.Same(parent, container) {
+			volume, _ = os.MkdirTemp(parent, "mir-volume-")
+		}
+	}
+	if volume == "" {
+		t.Skip("this machine has no second file system for temporary files")
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(volume) })
+	for i := range 2 {
+		network.config.DataDir = filepath.Join(t.TempDir(), "data")
+		o.must(os.Symlink(volume, network.config.DataDir))
+		n := network.run(t)
+		submit(t, &child{url: n.URL()}, claim(t, "shop.test", i))
+		o.must(n.stop())
 	}
 }

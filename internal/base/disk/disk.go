@@ -13,6 +13,12 @@ func Space(dir string) (free, size uint64) {
 	return stat.Bavail * uint64(stat.Bsize), stat.Blocks * uint64(stat.Bsize)
 }
 
+// Same reports whether two folders are on one file system. It returns false if either cannot be examined.
+func Same(a, b string) bool {
+	var first, second unix.Stat_t
+	return unix.Stat(a, &first) == nil && unix.Stat(b, &second) == nil && first.Dev == second.Dev
+}
+
 // spareBytes is the free space that scratch files leave to the node's data, and to a database on the same disk.
 const spareBytes = 256 << 20
 

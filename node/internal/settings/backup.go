@@ -74,9 +74,14 @@ func (c Effective) CheckRestored() error {
 }
 
 // CheckRestoredLog refuses to continue a restored log if nothing can tell where it ended. After a run on a database, the
-// file of origin.signed_file cannot, because another process may have signed more.
+// file of origin.signed_file cannot, because another process may have signed more. A data folder that has lost that
+// file counts as restored too: see [Effective.NoteSigned].
 func (c Effective) CheckRestoredLog(marks backup.Marks) error {
 	mark, err := marks.Read(backup.RestoredFile)
+	mayBeCopy := mark == nil && err == nil && marks.Server == nil
+	if mayBeCopy {
+		mark, err = marks.Read(signedNote)
+	}
 	log, fromDatabase := strings.CutSuffix(string(mark), backup.FromDatabase)
 	continuesLog := c.Domain != "" && !c.Inspect && log == c.LogOrigin().String()
 	knowsEnd := marks.Server == nil && !fromDatabase && c.HasSigned()
@@ -92,11 +97,17 @@ func (c Effective) CheckRestoredLog(marks backup.Marks) error {
 	if err != nil || slices.ContainsFunc(peerlist.Named(c.Peers.Domains, changes), isPeer) {
 		return err
 	}
-	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. If the node had "+
-		"peers, name them in peers.domains, so that they return those records. Otherwise the records are lost. Set "+
-		"origin.epoch to %d, or higher if the node has used that number before. Set origin.start_alone instead only if "+
-		"the node was stopped before the backup and never ran again. Remove that setting once the node has started, "+
-		"or a later restore can fork the log", c.Origin.Epoch+1)
+	cause, older := "it was restored, and no peer can tell what the node signed after the backup.", "the backup"
+	if mayBeCopy {
+		signed, _ := c.SignedFile() // RevocationsFile has met any error
+		cause = "it may be an older copy, because " + signed + " is missing, empty or unreadable, and no peer can " +
+			"tell what the node signed later. If you still have the file that the node wrote last, put it there."
+		older = "this copy was made"
+	}
+	return fmt.Errorf("%s If the node had peers, name them in peers.domains, so that they return those records. "+
+		"Otherwise the records are lost. Set origin.epoch to %d, or higher if the node has used that number before. "+
+		"Set origin.start_alone instead only if the node was stopped before %s and never ran again. Remove that "+
+		"setting once the node has started, or a later restore can fork the log", cause, c.Origin.Epoch+1, older)
 }
 
 // notRecovered are the settings whose files a recovery file leaves out. An old copy of the first two
