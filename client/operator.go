@@ -94,7 +94,7 @@ type Machine struct {
 
 	// Database is set if the data is in PostgreSQL. Process is then the host and the data folder of the process that
 	// answers, and Leads whether it is the leader. A status is the leader's, but its Scrub and its members about
-	// backups are those of the process that was asked.
+	// backups and earlier data are those of the process that was asked.
 	Database bool   `json:"database,omitzero"`
 	Process  string `json:"process,omitzero"`
 	Leads    bool   `json:"leads,omitzero"`
@@ -132,6 +132,14 @@ type Machine struct {
 	BackupEverySeconds int64     `json:"backupEverySeconds,omitzero"` // 0: none are scheduled
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`
 	BackupError        string    `json:"backupError,omitzero"` // of the last scheduled one
+
+	// OldFiles names the files in data_dir from before the node's move to PostgreSQL. OldFilesUntil is when the node
+	// will delete them. It is zero if they are left to the operator, and until the node's log has opened.
+	OldFiles      []string  `json:"oldFiles,omitempty"`
+	OldFilesUntil time.Time `json:"oldFilesUntil,omitzero"`
+	// ReplacedData names the folders in data_dir with the data that restores have replaced. Only the operator
+	// deletes them.
+	ReplacedData []string `json:"replacedData,omitempty"`
 
 	// UncheckedDomains is the number of issuers' domains that the node has not confirmed because it gets no
 	// DNS answer for them. UncheckedExample is the first of them in alphabetical order.

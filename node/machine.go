@@ -116,6 +116,7 @@ func (p *parts) survey() client.Machine {
 		m.Observers = append(m.Observers, client.Observer{Domain: o.Domain, Role: string(o.Role), Sizes: o.Sizes})
 	}
 	p.describeRevocations(&m)
+	p.describeLeftovers(&m)
 	p.describeRoom(&m)
 	return m
 }

@@ -5,8 +5,12 @@ import (
 	"encoding/json"
 )
 
-// backupMembers are the members of a status's machine that describe the backups of one process.
-var backupMembers = []string{"lastBackup", "backupEverySeconds", "backupRecipients", "backupError", "scrub"}
+// backupMembers are the members of a status's machine that describe the backups and the earlier data of one
+// process.
+var backupMembers = []string{
+	"lastBackup", "backupEverySeconds", "backupRecipients", "backupError", "scrub",
+	"oldFiles", "oldFilesUntil", "replacedData",
+}
 
 // takeBackupsOf puts a follower's own backups into its leader's status, because each process has its own folder and
 // recipients. It keeps the members that this release does not know, and does nothing unless both have answered.

@@ -112,6 +112,8 @@ type parts struct {
 	backupFault atomic.Pointer[error]        // of the last scheduled backup
 	scrubbed    atomic.Pointer[client.Scrub] // nil before the first scrub
 	keyMissing  atomic.Bool                  // the domain did not publish the node's key when it was last asked
+
+	leftoversDue atomic.Pointer[time.Time] // see client.Machine.OldFilesUntil; nil before the first look
 }
 
 // rows lists the parts in the order in which they are opened. They close in the reverse order.
@@ -164,6 +166,8 @@ func (p *parts) rows() []view.Row {
 		{Name: "sharing", Open: p.openHistories, Role: view.Leader, Skip: noDomain},
 		{Name: "bulletin", Open: p.openBulletin, Role: view.Leader, Skip: !p.sharing.onDatabase()},
 		{Name: "backup", Open: p.openBackups, Skip: p.config.Backup.Dir == ""},
+		{Name: "backup", Open: p.openLeftovers, Skip: !p.sharing.onDatabase() || p.config.Inspect},
+		{Name: "backup", Open: p.openSignedNote, Skip: p.sharing.onDatabase() || noDomain || p.config.Inspect},
 		{Name: "store", Open: p.openScrub, Skip: p.sharing.onDatabase()},
 		{Name: "store", Open: p.openLeaderScrub, Skip: p.sharing.followers == nil},
 		{Name: "restore", Open: p.openReapplying, Role: view.Leader},

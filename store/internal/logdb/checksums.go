@@ -82,6 +82,12 @@ func unsealMending(bucket, key, sealed []byte) (rightKey, value []byte) {
 // hasChecksums reports whether a file has been upgraded to a version with checksums.
 func hasChecksums(tx kv.Tx) bool { return dbfile.Version(tx) >= checksumVersion }
 
+// HasIdentityOf reports whether a view of another log.db has this file's identity, as every copy of it does.
+func (l *File) HasIdentityOf(other kv.Tx) bool {
+	meta := other.Bucket(dbfile.MetaBucket)
+	return meta != nil && bytes.Equal(identityIn(meta), l.Identity[:])
+}
+
 // identityIn returns the file's identity. The copy counts unless it is the one that is damaged.
 func identityIn(meta kv.Bucket) []byte {
 	if identity := Unseal(dbfile.MetaBucket, identityCopyKey, meta.Get(identityCopyKey)); identity != nil {

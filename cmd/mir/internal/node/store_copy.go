@@ -58,6 +58,10 @@ func copyFailure(err error) error {
 	case errors.Is(err, kv.ErrUnavailable):
 		return cli.Unreachable(cli.WithHint(err.Error(),
 			"Fix the problem, and run the same command again to continue."))
+	case errors.Is(err, backup.ErrReadOnly):
+		return cli.Rejected(cli.WithHint(err.Error(),
+			"Use `mir backup` and then `mir restore --to` instead, which only have to read it. If the URL names a "+
+				"standby, name the primary."))
 	case errors.Is(err, backup.ErrMoved):
 		return cli.Rejected(cli.WithHint(err.Error(),
 			"Use that copy as the source. If no node has ever run on it, remove it and add --again."))

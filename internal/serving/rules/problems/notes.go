@@ -49,6 +49,7 @@ func Notes(status *client.Status, blocks []client.Block) []Note {
 	n.budgets()
 	n.fullShares()
 	n.processes()
+	n.earlierData()
 	n.choices()
 	n.otherNodes()
 	n.surroundings()
@@ -80,6 +81,25 @@ func (n *noter) lockOuts() {
 	}
 	if max(len(n.Objections), len(n.Resets), len(bars)) > maxOfAKind {
 		n.tell("more accounts or teams are affected", "To list them, run: mir status --json")
+	}
+}
+
+// earlierData names the copies in data_dir that erasures no longer reach.
+func (n *noter) earlierData() {
+	m := &n.Machine
+	const why = "Erasures do not reach that data. "
+	oldFiles := "data_dir still has files from before the move to PostgreSQL: " + strings.Join(m.OldFiles, ", ")
+	switch {
+	case len(m.OldFiles) == 0:
+	case m.OldFilesUntil.IsZero():
+		n.tell(oldFiles, why+"Delete those files once you are sure that the database has everything that you need.")
+	default:
+		n.tell(oldFiles, why+"The node deletes those files after "+InUTC(m.OldFilesUntil)+
+			", if the database has their whole log.")
+	}
+	if len(m.ReplacedData) > 0 {
+		n.tell("data_dir still has the node's earlier data in "+strings.Join(m.ReplacedData, ", "),
+			why+"It may have the only copy of what came after the backup, so delete it once nobody needs that.")
 	}
 }
 

@@ -382,6 +382,11 @@ func TestChoicesAndStrangersCauseOnlyNotes(t *testing.T) {
 		{func(s *client.Status) { s.Machine.OutvotedClocks = []string{"the clock of b.test"} }, "the clock of b.test"},
 		{func(s *client.Status) { s.Machine.StartAlone, s.Peers = true, nil }, "origin.start_alone is set"},
 		{func(s *client.Status) { s.Machine.NoMail = true }, "no mail server"},
+		{func(s *client.Status) { s.Machine.ReplacedData = []string{"replaced-1"} }, "earlier data in replaced-1"},
+		{func(s *client.Status) { s.Machine.OldFiles = []string{"feed.db"} }, "Delete those files"},
+		{func(s *client.Status) {
+			s.Machine.OldFiles, s.Machine.OldFilesUntil = []string{"feed.db"}, now
+		}, "The node deletes those files after"},
 		{func(s *client.Status) { s.Coverage.Logs = s.Coverage.Logs[:1] }, "a second, independent peer"},
 		{func(s *client.Status) { s.Machine.BackupRecipients = nil }, "not encrypted"},
 		{func(s *client.Status) { s.Machine.BackupEverySeconds, s.Machine.LastBackup = 0, time.Time{} }, "no backup"},

@@ -213,6 +213,9 @@ type CopyOptions struct {
 // ErrMoved means that the source was copied to another place before, where its log may have gone on.
 var ErrMoved = errors.New("the source was copied before, and a second copy could fork its log")
 
+// ErrReadOnly means that the source takes no writes, so a copy could not keep a node from going on with it.
+var ErrReadOnly = errors.New("the source database is read-only, so the copy could not retire it")
+
 // Copy copies a stopped node's data to an empty place, or continues doing so. Each is a data folder or the URL of a
 // database. It compares both, and returns their digest. The index and the keys are left out. The error is kv.ErrLocked
 // if a node runs on either.
@@ -220,7 +223,11 @@ func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, er
 	var from, to place
 	defer from.close()
 	defer to.close()
-	if err := errors.Join(from.connect(source, o), to.connect(target, o)); err != nil {
+	err := from.connect(source, o)
+	if postgres.IsReadOnly(err) {
+		return nil, ErrReadOnly
+	}
+	if err := errors.Join(err, to.connect(target, o)); err != nil {
 		return nil, err
 	}
 	if to.server != nil && to.server.Unsafe() != nil {
@@ -251,6 +258,9 @@ func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, er
 		return nil, fmt.Errorf("retiring the source: %w", err)
 	}
 	if to.server != nil {
+		if err := from.noteCopied(time.Now()); err != nil {
+			return nil, fmt.Errorf("marking the source as copied: %w", err)
+		}
 		return sum, to.server.DB("copy", 0).Clear()
 	}
 	if err := atomicfile.SyncDir(filepath.Join(to.dir, filepath.Dir(LogFile))); err != nil {
@@ -301,6 +311,11 @@ func (p *place) retire() error {
 
 // begin marks the target, which must be a copy of the same source, or else empty if a new copy is allowed.
 func (p *place) begin(ctx context.Context, sum []byte, allowNew bool) error {
+	if allowNew {
+		if err := p.reclaim(); err != nil {
+			return err
+		}
+	}
 	mark, err := p.mark()
 	has := mark
 	if err == nil && (mark == nil || !allowNew && bytes.Equal(mark, sum)) { // only a whole copy has retired the source

@@ -128,7 +128,7 @@ func Restore(ctx context.Context, archive io.Reader, dir string, want Expect) (_
 	if err := atomicfile.WriteFile(filepath.Join(dir, UnseenFile), nil, 0o600); err != nil {
 		return report, "", err
 	}
-	replaced = filepath.Join(dir, "replaced-"+time.Now().UTC().Format(stamp))
+	replaced = filepath.Join(dir, replacedPrefix+time.Now().UTC().Format(stamp))
 	if err = swap(dir, staging, replaced); os.Remove(replaced) == nil {
 		replaced = "" // it was empty
 	}
