@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"mirnode/internal/serving/services/backup"
 	"mirnode/internal/testkit/proctest"
@@ -217,6 +219,10 @@ func TestABackupOfFilesCanBeRestoredIntoADatabase(t *testing.T) {
 	}
 	d.sh.says(d.fails("restore", archive), "has moved away", "put that database into store.url")
 	d.config.Store.URL = database
+	if _, err := backup.RemoveCopied(t.Context(), d.config.DataDir, nil, time.Now().AddDate(1, 0, 0)); err != nil ||
+		backup.DataFiles(d.config.DataDir) == nil {
+		t.Errorf("a year after a restore, RemoveCopied = %v, want it to leave the old files alone", err)
+	}
 	d.holds(d.onNewDisk().URL(), []translog.Receipt{receipt}) // nothing was signed after the backup
 }
 
@@ -240,19 +246,92 @@ func TestACopyLeavesTheFolderToItsOwner(t *testing.T) {
 	d.sh.says(d.refused(), "copy.db", "is a directory", "!has not finished")
 }
 
-func TestAnOldDatabaseThatTakesNoWritesHoldsUpNoRestore(t *testing.T) {
+func TestAReadOnlyDatabaseCanBeBackedUpAndRestored(t *testing.T) {
 	r := newRestoreStory(t)
-	r.pg.Exec("ALTER TABLE mirnode.locks ADD CONSTRAINT refuses CHECK (epoch >= 0)")
-	r.sh.says(r.succeeds("restore", r.archive, "--to", r.pg.URL("restored")), "it was not retired")
-	r.config.Store.URL = r.pg.URL("restored")
+	r.pg.Exec("CREATE DATABASE spare")
+	restored := strings.Replace(r.pg.URL("restored"), "/postgres?", "/spare?", 1)
+	r.pg.Exec("ALTER DATABASE postgres SET default_transaction_read_only = on")
+
+	r.sh.says(r.succeeds("restore", r.backUp(), "--dry-run"), "the backup is good")
+	refusal, _ := r.sh.try("store", "copy", "--from", r.config.Store.URL, "--to", restored)
+	r.sh.says(refusal, "is read-only", "`mir backup`", "`mir restore --to`")
+	r.sh.says(r.succeeds("restore", r.archive, "--to", restored), "has read the old database", "it was not retired")
+	r.config.Store.URL = restored
 	r.wantNothingBack(r.onNewDisk)
+}
+
+func TestARunningNodeBacksUpItsReadOnlyDatabase(t *testing.T) {
+	d := newOnDatabase(t)
+	n := d.onNewDisk()
+	submit(t, &child{url: n.URL()}, claim(t, "shop.test", 1))
+	d.pg.Exec(`BEGIN; ALTER DATABASE postgres SET default_transaction_read_only = on; COMMIT;
+		SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+		WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()`)
+	d.await("the node reports that it cannot write", func() bool { return n.status(t).Machine.WriteError != "" })
+	archive := strings.TrimSpace(d.sh.run("backup", t.TempDir(), "--operator", n.Operator()))
+	d.sh.says(d.succeeds("restore", archive, "--dry-run"), "the backup is good")
+}
+
+func TestARestoreGoesOnOnlyIfTheOldDatabaseIsGone(t *testing.T) {
+	r := newRestoreStory(t)
+	old := r.config.Store.URL
+	r.pg.Exec("CREATE ROLE crowded LOGIN CONNECTION LIMIT 0; CREATE ROLE stranger LOGIN")
+	hangsUp, _ := countConnections(t)
+	for _, r.config.Store.URL = range []string{
+		strings.Replace(old, "user=mir", "user=mistyped", 1),
+		strings.Replace(old, "user=mir", "user=crowded", 1),
+		strings.Replace(old, "user=mir", "user=stranger", 1), // who may not use the schema
+		strings.Replace(r.pg.Pooler(""), "/postgres?", "/unlisted?", 1),
+		old + "&passfile=" + filepath.Join(t.TempDir(), "missing"),
+		fmt.Sprintf("postgres://mir@127.0.0.1:%d/mir?sslmode=disable", hangsUp),
+	} {
+		r.sh.says(r.fails("restore", r.archive, "--to", r.pg.URL("restored")),
+			"may still be running", "remove its address from store.url")
+	}
+	r.pg.Exec("DROP TABLE mirnode.locks")
+	for i, gone := range []string{
+		old,
+		strings.Replace(old, "/postgres?", "/dropped?", 1),
+		fmt.Sprintf("postgres://mir@%s/mir?sslmode=disable", proctest.FreeAddress(t)),
+	} {
+		r.config.Store.URL = gone
+		r.sh.says(r.succeeds("restore", r.archive, "--to", r.pg.URL(fmt.Sprint("restored", i))),
+			"is missing or damaged", "it was not retired")
+	}
+}
+
+func TestARepeatedRestoreKeepsWhatTheFirstHasInherited(t *testing.T) {
+	r := newRestoreStory(t)
+	for _, schema := range []string{"first", "second"} {
+		r.sh.says(r.succeeds("restore", r.archive, "--to", r.pg.URL(schema)), "is retired", "until it stopped")
+		r.config.Store.URL = r.pg.URL(schema)
+	}
+	r.sh.says(r.succeeds("restore", r.archive, "--to", r.config.DataDir), "is retired", "until it stopped")
+
+	r.config.Store.URL = "postgres:///mir?host=" + t.TempDir() // now only the folder has the revocations
+	r.succeeds("restore", r.archive, "--to", r.config.DataDir)
+	r.config.Store.URL, r.config.Origin.Epoch = "", 2
+	n := r.run(t)
+	r.sh.url, r.sh.operator = n.URL(), n.Operator()
+	r.sh.want("after four restores", 401, 401)
+	r.sh.answers(http.StatusGone, "GET", "/claims/"+r.erased.ID(), "")
+
+	replaced := n.status(t).Machine.ReplacedData
+	if len(replaced) != 1 {
+		t.Fatalf("the status lists the replaced data %v, want one folder", replaced)
+	}
+	r.sh.says(r.sh.mir("status", "--verbose"), replaced[0])
+	r.sh.must(os.RemoveAll(filepath.Join(r.config.DataDir, replaced[0])))
+	r.await("the status lists no replaced data", func() bool { return n.status(t).Machine.ReplacedData == nil })
 }
 
 func TestARestoreSaysWhenItCannotRetireTheOldData(t *testing.T) {
 	r := newRestoreStory(t)
 	restored := r.pg.URL("restored")
-	r.config.Store.URL = strings.Replace(r.config.Store.URL, "user=mir", "user=mistyped", 1)
-	r.sh.says(r.fails("restore", r.archive, "--to", restored), "may still be running", "Correct the user")
+	r.pg.Exec("CREATE ROLE partial LOGIN; GRANT USAGE ON SCHEMA mirnode TO partial; " +
+		"GRANT ALL ON ALL TABLES IN SCHEMA mirnode TO partial; REVOKE SELECT ON mirnode.keys FROM partial")
+	r.config.Store.URL = strings.Replace(r.config.Store.URL, "user=mir", "user=partial", 1)
+	r.sh.says(r.fails("restore", r.archive, "--to", restored), "may still be running", "permission denied")
 	r.config.Store.URL = restored
 	r.sh.says(r.succeeds("restore", r.archive, "--to", restored), "nothing was retired", "fork the log")
 }

@@ -131,10 +131,10 @@ func (r *restoration) move(to string) error {
 	case moved.Retired:
 		cli.Note(r.cmd, "The old data is retired, so no node can run on it. It may have the only copy of the records, "+
 			"accounts and private events that came after the backup, so keep it even if the node works.")
-	case moved.Unreached != nil:
-		cli.Note(r.cmd, "warning: the old database cannot be reached or written, so it was not retired. Make sure "+
-			"that no process runs on it again, because that would fork the log. The error was: %s",
-			strings.ReplaceAll(moved.Unreached.Error(), "\n", " ")) // it has a line for each host
+	case moved.Unretired != nil:
+		r.warnUnretired("the restore has read the old database but cannot write to it", moved.Unretired)
+	case moved.Gone != nil:
+		r.warnUnretired("the old database cannot be reached, or is missing or damaged", moved.Gone)
 	default:
 		cli.Note(r.cmd, "warning: the settings name no old data, so nothing was retired. If the node has run on another "+
 			"database or folder that still exists, make sure that no process runs there again, because that would "+
@@ -143,6 +143,11 @@ func (r *restoration) move(to string) error {
 	cli.Note(r.cmd, "%s", next)
 	noteReview(r.cmd, c, moved.Review, revocations)
 	return nil
+}
+
+func (r *restoration) warnUnretired(why string, err error) {
+	cli.Note(r.cmd, "warning: %s, so it was not retired. Make sure that no process runs on it again, because that "+
+		"would fork the log. The error was: %s", why, strings.ReplaceAll(err.Error(), "\n", " ")) // a line for each host
 }
 
 // report prints the result of a restore, and puts missing keys back after a success.
@@ -175,9 +180,11 @@ func (r *restoration) explain(err error) error {
 		return cli.Rejected(cli.WithHint(err.Error(),
 			"Put the place where the node ran last into the settings, so that the restore can retire it. If you have "+
 				"deleted that place, put the new one there."))
-	case errors.Is(err, backup.ErrOldRefuses):
+	case errors.Is(err, backup.ErrOldUnread):
 		return cli.WithHint(err.Error(),
-			"Correct the user or the password in store.url. If you have deleted the old data, put the new place there.")
+			"Correct the user, the password or whatever else the error names, and run the command again.\n"+
+				"If you are sure that no process runs on that database, remove its address from store.url, and put any "+
+				"new database there instead. The restore then cannot take its revocations.")
 	case errors.Is(err, postgres.ErrURL), errors.Is(err, kv.ErrUnavailable), errors.Is(err, context.Canceled):
 		return copyFailure(err)
 	}

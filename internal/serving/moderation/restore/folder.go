@@ -93,20 +93,27 @@ func (f Folder) Salvage(old Folder, untouched bool) error {
 }
 
 // Inherit is Salvage for a node that ran elsewhere, on this log.db. untouched means that nothing has changed it since.
+// inherited is the content of that place's [ReplacedFile], which it has if no node has started there since a restore.
 // If old is nil or cannot be read, the next Open finds a gap: the node may have had other processes, so no file of
 // revocations can show that it is complete.
-func (f Folder) Inherit(old kv.DB, untouched bool) error {
+func (f Folder) Inherit(old kv.DB, inherited []byte, untouched bool) error {
 	restored, err := f.stored()
 	if err != nil {
 		return err
 	}
-	found := entries{}
+	found, earlier := entries{}, parseReplaced(inherited)
 	if old != nil {
 		values, unreadable := store.StateIn(old, entrySpace)
 		found = decode(values)
-		untouched = untouched && unreadable == nil
+		neverRan := len(earlier) > 0 && found.newest() <= earlier.newest() // that restore has noted any gap
+		untouched = (untouched || neverRan) && unreadable == nil
 	}
-	if !untouched || found.newest() < restored.newest() {
+	found.merge(earlier)
+	complete := old != nil && untouched && found.newest() >= restored.newest()
+	kept := f.replaced() // by an earlier restore into this folder, whose gap this one judges anew
+	delete(kept, gapKey)
+	found.merge(kept)
+	if !complete {
 		found.addGap(max(found.newest(), restored.newest()) + 1)
 	}
 	return f.keepReplaced(found)

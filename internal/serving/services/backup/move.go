@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,8 +23,8 @@ const restoring = "restoring"
 // ErrReplaced means that the node's old data was retired before, so its successor may be running.
 var ErrReplaced = errors.New("an earlier restore or copy has moved the node away from this data")
 
-// ErrOldRefuses means that the old database is running, so the node may be too, but does not let the restore look.
-var ErrOldRefuses = errors.New("the old database refuses the log-in, so the node may still be running on it")
+// ErrOldUnread means that the restore cannot read the old database, although nothing shows that it is gone.
+var ErrOldUnread = errors.New("the old database cannot be read, so the node may still be running on it")
 
 // Move describes a restore that moves a node to another place. At least one of the two is a database.
 type Move struct {
@@ -44,8 +45,10 @@ type Moved struct {
 	Review restore.Review
 	// Retired means that the old place had data, on which no node can run any more.
 	Retired bool
-	// Unreached is why the old database could not be asked or retired, or nil.
-	Unreached error
+	// Gone shows that nothing answers at the old database's address, or that it is missing or damaged. It may be nil.
+	Gone error
+	// Unretired is why the old database, which was read, could not be retired, or nil.
+	Unretired error
 	// NodeKey is the file of the node's key, if the backup has it among its data. No database stores it.
 	NodeKey []byte
 }
@@ -53,7 +56,7 @@ type Moved struct {
 // Restore checks a backup, and puts it into an empty database or a data folder. If the old place can be reached, the
 // restored data inherits its revocations and the end of its log, and it is retired. After an interruption, no node
 // starts from a database that was being filled, and the call can be repeated. Errors: kv.ErrLocked if a node runs
-// on either place, ErrReplaced, ErrOldRefuses, and those of [Restore].
+// on either place, ErrReplaced, ErrOldUnread, and those of [Restore].
 func (m Move) Restore(ctx context.Context, archive io.Reader, want Expect) (done Moved, err error) {
 	var from, to place
 	defer from.close()
@@ -62,7 +65,7 @@ func (m Move) Restore(ctx context.Context, archive io.Reader, want Expect) (done
 	if err != nil {
 		return done, err
 	}
-	done.Unreached, err = from.openOld(m.From, m.Options)
+	done.Gone, err = from.openOld(m.From, m.Options)
 	if err != nil && (!resumes || !errors.Is(err, ErrReplaced)) {
 		return done, err
 	}
@@ -97,8 +100,8 @@ func (m Move) Restore(ctx context.Context, archive io.Reader, want Expect) (done
 	}
 	if from.hasData {
 		switch err := from.retire(); {
-		case errors.Is(err, kv.ErrUnavailable): // as when it is full, which may be the reason for the restore
-			done.Unreached = err
+		case errors.Is(err, kv.ErrUnavailable): // as when it is read-only, which may be the reason for the restore
+			done.Unretired = err
 		case err != nil:
 			return done, fmt.Errorf("retiring the old data: %w", err)
 		default:
@@ -139,23 +142,23 @@ func (p *place) holdsData() (bool, error) {
 	return false, nil
 }
 
-// openOld opens the place where the node ran, and sets hasData if there is something to retire. A database that does
-// not answer is no error, since it may be the reason for the restore.
-func (p *place) openOld(where string, o CopyOptions) (unreached, _ error) {
+// openOld opens the place where the node ran, and sets hasData if there is something to retire. A database that is
+// gone is no error, since that may be the reason for the restore.
+func (p *place) openOld(where string, o CopyOptions) (gone, _ error) {
 	o.existing = true
 	err := p.connect(where, o)
 	if err == nil {
 		err = p.examineOld()
 	}
 	switch {
-	case errors.Is(err, postgres.ErrNoSchema):
+	case err == nil, errors.Is(err, postgres.ErrNoSchema):
 		return nil, nil
 	case errors.Is(err, kv.ErrLocked), errors.Is(err, ErrReplaced), !IsURL(where):
 		return nil, err
-	case postgres.IsLogInRefused(err):
-		return nil, fmt.Errorf("%w: %w", ErrOldRefuses, err)
+	case postgres.IsGone(err), isDamage(err):
+		return err, nil
 	}
-	return err, nil
+	return nil, fmt.Errorf("%w: %w", ErrOldUnread, err)
 }
 
 func (p *place) examineOld() error {
@@ -168,7 +171,7 @@ func (p *place) examineOld() error {
 	if err != nil || mark != nil && string(mark) != moved { // no node has run on an unfinished copy or restore
 		return err
 	}
-	if p.hasData, err = p.holdsData(); isDamage(err) {
+	if p.hasData, err = p.holdsData(); isDamage(err) || postgres.IsGone(err) {
 		p.hasData, err = true, nil
 	}
 	if err == nil && mark != nil {
@@ -178,17 +181,43 @@ func (p *place) examineOld() error {
 }
 
 // handOver gives the restored data in a folder what the old place knows about the time after the backup. Whatever
-// cannot be read there stays unknown. It reports whether the old place knows where the log ended.
+// is damaged there stays unknown. It reports whether the old place knows where the log ended.
 func (p *place) handOver(ctx context.Context, dir string, want Expect) (knowsEnd bool, _ error) {
-	var log kv.DB
-	if p.hasData {
-		log, _ = p.db(LogFile, false) // it is nil after an error
+	var failure error
+	note := func(err error) {
+		if errors.Is(err, kv.ErrUnavailable) && !postgres.IsGone(err) {
+			failure = fmt.Errorf("%w: %w", ErrOldUnread, err)
+		}
 	}
-	if err := restore.Folder(dir).Inherit(log, p.untouched); err != nil || log == nil {
-		return false, err
+	var log kv.DB
+	var inherited []byte
+	if p.hasData {
+		db, err := p.db(LogFile, false)
+		note(err)
+		if db != nil {
+			log = watched{db, note}
+		}
+		inherited, err = Marks{p.dir, p.server}.Read(restore.ReplacedFile)
+		note(err)
+	}
+	if err := restore.Folder(dir).Inherit(log, inherited, p.untouched); err != nil || log == nil {
+		return false, cmp.Or(err, failure)
 	}
 	found, err := store.InheritSigned(ctx, filepath.Join(dir, filepath.Dir(LogFile)), log, want.Origin.String())
-	return found && p.untouched, err
+	return found && p.untouched, cmp.Or(err, failure)
+}
+
+// watched is a DB that reports the errors of its views, for callers that take every error for damage.
+type watched struct {
+	kv.DB
+	note func(error)
+}
+
+// View implements [kv.DB].
+func (w watched) View(read func(kv.Tx) error) error {
+	err := w.DB.View(read)
+	w.note(err)
+	return err
 }
 
 // fill copies the restored data in a folder into a database, along with the marks of the restore.
