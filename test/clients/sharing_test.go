@@ -281,7 +281,7 @@ func aShopErases(r *regular) {
 	r.Must(shop.Send(r.context(), "POST", "/issuers/"+shop.ID+"/events/erase", client.Person{User: r.user}, nil))
 	r.counts(2, 5)
 	r.awaitLinks(2)
-	r.seesQuestions("shop2.test linked-history")
+	r.seesQuestions("shop1.test linked-history", "shop2.test linked-history")
 }
 
 func theAccountIsDeleted(r *regular) {

@@ -3766,7 +3766,7 @@ var Client = class _Client {
    * @param {string} claimId @param {CallOptions} [options] @returns {Promise<import("./api.js").StoredClaim>}
    */
   async claim(claimId, options) {
-    return this.#call(options).send(get(pathOf2("claims", claimId)), { claimId, claim: ANY });
+    return this.#call(options).send(get(pathOf2("claims", claimId)), { claimId, "claim.sig": ANY });
   }
   /**
    * Lists the public claims of a subject or a domain, the newest first.

@@ -256,7 +256,7 @@ export class Client {
    * @param {string} claimId @param {CallOptions} [options] @returns {Promise<import("./api.js").StoredClaim>}
    */
   async claim(claimId, options) {
-    return this.#call(options).send(get(pathOf("claims", claimId)), { claimId, claim: ANY });
+    return this.#call(options).send(get(pathOf("claims", claimId)), { claimId, "claim.sig": ANY });
   }
 
   /**

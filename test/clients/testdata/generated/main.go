@@ -81,7 +81,7 @@ func (s signer) assertions(ctx context.Context) {
 	payload := api.AssertionPayload{Version: 1, ArtifactHash: file, Type: "ISSUED_BY", IssuerId: s.issuer, Timestamp: now()}
 	request := api.NewAssertion{Signature: s.sign(must(json.Marshal(payload)))}
 	check(request.Payload.FromAssertionPayload(payload))
-	created := must(s.node.CreateAssertionWithResponse(ctx, request))
+	created := must(s.node.CreateAssertionWithResponse(ctx, nil, request))
 	want(created.JSON201 != nil, "a new assertion", created.Body)
 	first := created.JSON201.Assertion.Id
 	s.save(ctx, first)
@@ -97,7 +97,7 @@ func (s signer) assertions(ctx context.Context) {
 	text := must(json.Marshal(payload))
 	replacement := api.Supersession{Revocation: s.revocation("SUPERSEDE", first), Signature: s.sign(text)}
 	check(replacement.Payload.FromPayloadText(string(text)))
-	replaced := must(s.node.SupersedeAssertionWithResponse(ctx, first, replacement))
+	replaced := must(s.node.SupersedeAssertionWithResponse(ctx, first, nil, replacement))
 	want(replaced.JSON201 != nil, "a successor", replaced.Body)
 	s.save(ctx, first)
 
