@@ -13,8 +13,10 @@ import (
 )
 
 const (
-	// AskHeader and AskValue are the header with which a request asks for reports.
-	AskHeader, AskValue = "Prefer", "processing"
+	// AskHeader is the header with which a request asks for reports.
+	AskHeader = "Prefer"
+	// AskValue is the value that [AskHeader] then has.
+	AskValue = "processing"
 
 	// Filler is the byte that shows a client who has asked that the work goes on, once an answer in UTF-8 has begun.
 	// No such text contains it, so the client can remove it again.
@@ -41,7 +43,7 @@ func Asked(r *http.Request) bool { return r.Header.Get(AskHeader) == AskValue }
 func Report(w http.ResponseWriter, r *http.Request) (_ context.Context, stop func()) {
 	control := http.NewResponseController(w)
 	_ = control.SetWriteDeadline(time.Time{}) // a writer that does not support deadlines has none
-	if !Asked(r) {
+	if !Asked(r) || !r.ProtoAtLeast(1, 1) { // HTTP/1.0, which some proxies speak, has no interim responses
 		return r.Context(), func() {}
 	}
 	ctx, tracker := Track(r.Context())

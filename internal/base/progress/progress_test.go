@@ -69,3 +69,16 @@ func TestReportsLastAsLongAsTheWorkAdvances(t *testing.T) {
 		}
 	}
 }
+
+// A proxy may pass the client's header on in a request whose version has no interim responses.
+func TestHTTP10GetsNoReports(t *testing.T) {
+	w := &reports{ResponseRecorder: httptest.NewRecorder()}
+	r := httptest.NewRequest(http.MethodGet, "/", nil)
+	r.Proto, r.ProtoMinor = "HTTP/1.0", 0
+	r.Header.Set(progress.AskHeader, progress.AskValue)
+	_, stop := progress.Report(w, r)
+	stop()
+	if w.texts != nil {
+		t.Errorf("a request in HTTP/1.0 gets the reports %q, want none", w.texts)
+	}
+}
