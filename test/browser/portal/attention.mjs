@@ -156,7 +156,11 @@ test("a newsroom under attack", async (t) => {
 
   await t.test("the commands show the same", async () => {
     const apiKey = await phone.evaluate(async (path) => {
-      const request = { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"label":"desk","scopes":["manage"]}' };
+      const request = {
+        method: "POST",
+        headers: { "Content-Type": "application/json" },
+        body: '{"label":"desk","scopes":["manage"]}',
+      };
       return (await (await fetch(path, request)).json()).apiKey;
     }, `/issuers/${issuer}/api-keys`);
     const flags = ["--issuer", issuer, "--api-key-file", file("courier-api.key", Buffer.from(apiKey)).path];
