@@ -129,7 +129,10 @@ func backupWriter(
 		if err := cli.ShowProgress(cmd, fetch); err != nil {
 			return err
 		}
-		if _, status, _, err := askStatus(cmd); err == nil && status.Machine.Scrub != nil {
+		once := *operator
+		once.Patience = 0 // the backup is complete, and the node may have stopped since
+		status, _, err := cli.Get[client.Status](&once, "/admin/status")
+		if err == nil && status.Machine.Scrub != nil {
 			*findings = status.Machine.Scrub.Damage
 		}
 		return nil

@@ -136,9 +136,9 @@ func (r *restoration) move(to string) error {
 	case moved.Gone != nil:
 		r.warnUnretired("the old database cannot be reached, or is missing or damaged", moved.Gone)
 	default:
-		cli.Note(r.cmd, "warning: the settings name no old data, so nothing was retired. If the node has run on another "+
-			"database or folder that still exists, make sure that no process runs there again, because that would "+
-			"fork the log.")
+		cli.Note(r.cmd, "warning: no old data was found where the settings point, so nothing was retired. Check data_dir, "+
+			"and the database and search_path in store.url. If the node's data still exists elsewhere, make sure that no "+
+			"process runs there again, because that would fork the log.")
 	}
 	cli.Note(r.cmd, "%s", next)
 	noteReview(r.cmd, c, moved.Review, revocations)
