@@ -217,6 +217,7 @@ func TestDomainCheckFindsServedKeys(t *testing.T) {
 	}{
 		{"a domain's key", "key.pem", private, "/.mir/key.pem serves a private key"},
 		{"an issuer's key", "issuer-key.pem", private, "/.mir/issuer-key.pem serves a private key"},
+		{"a spare key", "spare.pem", private, "/.mir/spare.pem serves a private key"},
 		{"an API key", "issuer-api-key", apiKey + "\n", "/.mir/issuer-api-key serves an API key"},
 		{"a page for every path", "key.pem", "<pre>\n" + private + apiKey + "</pre>", ""},
 		{"a public key", "key.pem", strings.ReplaceAll(private[:28], "PRIVATE", "PUBLIC") + "MCowBQYDK2VwAyEA", ""},

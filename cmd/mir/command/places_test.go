@@ -74,7 +74,7 @@ func TestNoKeysAreKeptInAWebsiteByAccident(t *testing.T) {
 		t.Chdir("..")
 		d.must("assert site --type ISSUED_BY --yes")
 		d.wantFiles("site/.mir", 0)
-		enter("app", "index.html")
+		enter("app", "index.php")
 		if err := os.Mkdir(".mir", 0o700); err != nil {
 			t.Fatal(err)
 		}

@@ -22,7 +22,7 @@ func CheckDefaultFolder() error {
 	if Exists(DefaultFolder) {
 		return nil
 	}
-	for _, sign := range []string{"index.html", ".well-known"} {
+	for _, sign := range []string{"index.html", "index.htm", "index.php", ".well-known"} {
 		if Exists(sign) {
 			return WithHint(
 				fmt.Sprintf("this folder has %s, so it looks like a website, which would publish the keys and "+

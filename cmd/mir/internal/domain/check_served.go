@@ -40,6 +40,9 @@ func (c *domainCheck) servedKeys(ctx context.Context, report *discovery.Report) 
 	defer cancel()
 
 	files := []string{keyfile.DefaultFile, keyfile.DefaultIssuerFile, cli.DefaultFolder + "/issuer-api-key"}
+	for _, name := range []string{"spare", "next", "key-2", "laptop"} { // as in the manual
+		files = append(files, cli.DefaultFolder+"/"+name+".pem")
+	}
 	found := make([][]finding, len(files))
 	var asking sync.WaitGroup
 	for i, file := range files {
