@@ -72,6 +72,10 @@ test("removing a member leaves the choice of API keys to the owner, who can also
   while (!mail.includes("You have been removed")) mail = await nextMail(email);
   assert.match(mail, /publisher@example\.org/);
 
+  await owner.evaluate(async (path) => {
+    const { apiKeys } = await (await fetch(path)).json();
+    await fetch(`${path}/${apiKeys[0].id}`, { method: "DELETE" }); // the only one that can manage
+  }, `/issuers/${issuer}/api-keys`);
   await owner.goto("/account");
   await owner.locator("[data-do=end-organisation]").click();
   await press(owner, "Yes, continue");

@@ -73,7 +73,7 @@ var tour = []step{
 	{line: "events list --api-key-file all.key"},
 	{line: "events show $EVENT --api-key-file all.key"},
 	{line: "history --user anna --api-key-file all.key"},
-	{line: "link invite --user anna --api-key-file all.key", once: true},
+	{line: "link invite --user anna --api-key-file all.key"},
 	{line: "link status --user anna --api-key-file all.key"},
 	{line: "link list --api-key-file all.key"},
 	{line: "link end --user anna --api-key-file all.key", exit: 1},

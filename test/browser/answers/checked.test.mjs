@@ -129,13 +129,13 @@ test("a video that was not compared is neither denied nor claimed", async () => 
   await everybodySees("speech.webm", members, `${limit} says is not theirs`, ...quote);
   await hasNoColour();
 
-  company("assert", "speech.webm", "--type", "ISSUED_BY");
+  company("assert", "speech.webm", "--type", "ISSUED_BY", "--yes");
   const claimed = ["company.test says this file is theirs", "The same scene appears in another video"];
   await everybodySees("speech.webm", { match: "exact" }, ...claimed, ...quote);
   assert.equal(await phone.locator(".addition.denial").count(), 0, "the other video's denial has its colour");
 
   film("interview");
-  company("assert", "interview.webm", "--type", "ISSUED_BY");
+  company("assert", "interview.webm", "--type", "ISSUED_BY", "--yes");
   await everybodySees("interview-fake.webm", members, `${limit} has published`);
   await hasNoColour();
 });
@@ -206,7 +206,7 @@ test("a domain's buyer does not replace the seller's denial", async () => {
   says(desk("Seller", "sold.test"), "sold", "NOT_ISSUED_BY");
   await commandSays(["sold.png"], ["sold.test says this file is not theirs"]);
   mir("cluster", "unpublish", "sold.test");
-  says(desk("Buyer", "sold.test"), "sold", "ISSUED_BY");
+  says(desk("Buyer", "sold.test"), "sold", "ISSUED_BY", "--yes");
   const texts = ["An earlier holder of sold.test says this file is not theirs", "A later holder of sold.test says"];
   await everybodySees("sold.png", { holder: "earlier", cautions: ["domain-changed"] }, ...texts);
 });
