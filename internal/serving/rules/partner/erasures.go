@@ -111,7 +111,7 @@ func (e *Erasures) erasePerson(
 	if err != nil {
 		return nil, err
 	}
-	if err := e.Events.Service.RecordErased(ctx, caller.Issuer, secrets, subjects); err != nil {
+	if err := e.Events.Service.RecordErased(ctx, caller.Issuer, secrets, subjects, e.Now()); err != nil {
 		return nil, err
 	}
 	var earlier []client.ErasureStatus

@@ -212,19 +212,6 @@ func (r *row) addMark(erased *store.ErasedError, digest string) {
 	}
 }
 
-// findErased refuses the unanswered rows whose user has been erased since.
-func (s *Sender) findErased(ctx context.Context, users []*user) error {
-	for _, u := range users {
-		for _, r := range u.open {
-			for _, past := range u.pasts {
-				r.refuse(s.events.Intake.Requests.ErasedSubject(past.Domain, past.Subject, r.at))
-				r.refuse(past.UserErasure(r.at))
-			}
-		}
-	}
-	return s.refuseListedUsers(ctx, users)
-}
-
 // refuse answers a row with an erasure, unless that is nil, or the row has an answer or follows another.
 func (r *row) refuse(erased *store.ErasedError) {
 	if erased != nil && !r.isAnswered() && r.follows == nil {

@@ -96,16 +96,3 @@ func (e *Events) ExportSecret(
 	answer.ErasedUsers, answer.NextCursor, err = e.Service.ExportErased(ctx, issuer, domain, cursor)
 	return answer, err
 }
-
-// refuseListedUsers refuses the open rows that precede their user's erasure in the domain's list of erased
-// users. Only that list knows about erasures at earlier homes.
-func (s *Sender) refuseListedUsers(ctx context.Context, users []*user) error {
-	subjectsOf := func(i int) []events.Subject { return users[i].subjects }
-	erased, err := s.events.Service.FindErased(ctx, s.issuer, s.secrets, len(users), subjectsOf)
-	for i := range erased {
-		for _, r := range users[i].open {
-			r.refuse(erased[i].Erasure(r.at))
-		}
-	}
-	return err
-}

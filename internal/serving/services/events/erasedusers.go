@@ -50,16 +50,18 @@ func parseDigest(text string) (digest store.UserDigest, ok bool) {
 	return store.UserDigest(raw), true
 }
 
-// RecordErased records that a user is erased now, at each domain that has both a subject and a secret.
+// RecordErased records that a user is erased up to a time, at each domain that has both a subject and a secret.
 // The errors are those of the store.
-func (s *Service) RecordErased(ctx context.Context, issuer string, secrets Secrets, subjects []Subject) error {
-	now := s.options.Now().UTC().Truncate(time.Millisecond)
+func (s *Service) RecordErased(
+	ctx context.Context, issuer string, secrets Secrets, subjects []Subject, until time.Time,
+) error {
+	until = until.UTC().Truncate(time.Millisecond)
 	for _, secret := range secrets {
 		i := slices.IndexFunc(subjects, func(subject Subject) bool { return subject.Domain == secret.domain })
 		if i < 0 {
 			continue
 		}
-		user := store.UserErasure{Digest: secret.userDigest(subjects[i].Hash), At: now}
+		user := store.UserErasure{Digest: secret.userDigest(subjects[i].Hash), At: until}
 		if _, err := s.mergeErased(ctx, place{issuer, secret.domain}, []store.UserErasure{user}); err != nil {
 			return err
 		}
