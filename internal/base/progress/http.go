@@ -43,7 +43,7 @@ func Asked(r *http.Request) bool { return r.Header.Get(AskHeader) == AskValue }
 func Report(w http.ResponseWriter, r *http.Request) (_ context.Context, stop func()) {
 	control := http.NewResponseController(w)
 	_ = control.SetWriteDeadline(time.Time{}) // a writer that does not support deadlines has none
-	if !Asked(r) || !r.ProtoAtLeast(1, 1) { // HTTP/1.0, which some proxies speak, has no interim responses
+	if !Asked(r) || !r.ProtoAtLeast(1, 1) {   // HTTP/1.0, which some proxies speak, has no interim responses
 		return r.Context(), func() {}
 	}
 	ctx, tracker := Track(r.Context())
