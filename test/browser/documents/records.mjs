@@ -39,7 +39,9 @@ function sign(domain, { key = `${domain}.pem`, timestamp = new Date().toISOStrin
   return claimOf(mir("claim", "sign", save("draft.json", JSON.stringify(draft)), "--key", key));
 }
 
-const JSON_BODY = { "Content-Type": "application/json" };
+// The commands block this process, so it would not notice that the node has closed an idle connection.
+const ONCE = { Connection: "close" };
+const JSON_BODY = { ...ONCE, "Content-Type": "application/json" };
 
 async function submit(claim, node = site) {
   const answer = await fetch(`${node}/claims`, { method: "POST", headers: JSON_BODY, body: claim.text });
@@ -62,7 +64,7 @@ publish("shop.test");
 export const logged = await submit(sign("shop.test"));
 export const another = await submit(sign("shop.test"));
 export const unlogged = sign("shop.test");
-export const nodesAnswer = await (await fetch(`${site}/claims/${logged.id}`)).text();
+export const nodesAnswer = await (await fetch(`${site}/claims/${logged.id}`, { headers: ONCE })).text();
 export const claimsProof = proofOf(logged.id);
 
 mir("key", "new", "--out", "stranger.pem");
