@@ -107,8 +107,11 @@ func TestAppendsAreAnsweredWithReceipts(t *testing.T) {
 	checkLog(t, s, home)
 	for i, hash := range hashes {
 		receipt, err := s.Receipt(t.Context(), hash)
-		if err != nil || receipt.Index != uint64(i) {
+		if err != nil {
 			t.Fatal(err)
+		}
+		if receipt.Index != uint64(i) {
+			t.Errorf("receipt %d has the index %d, want the same", i, receipt.Index)
 		}
 		if _, _, err := receipt.Verify(mustVerifier(home)); err != nil {
 			t.Errorf("receipt %d: Verify() = %v, want no error", i, err)

@@ -22,8 +22,8 @@ func TestPollsAtTheStartAndThenAtTheirInterval(t *testing.T) {
 			t.Errorf("polled since %q, want the cursor that was given", poll.Since)
 		}
 	}
-	for name, n := range count {
-		if n < 8 || n > 13 {
+	for _, name := range []planner.PeerID{"a", "b"} {
+		if n := count[name]; n < 8 || n > 13 {
 			t.Errorf("%s was polled %d times in 100 s, want about 10", name, n)
 		}
 	}
