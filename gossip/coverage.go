@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
 	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/logs/coverage"
@@ -110,7 +109,6 @@ func (f *Federation) judge(ctx context.Context) {
 	follow := func(name, source, failure string) {
 		change(name, func(l *coverage.Log) { l.Source, l.Failure = source, failure })
 	}
-	copies, _ := f.mirror.(*mirror.Mirror)
 	unheld := f.o.Store.Unheld() != nil
 	statuses, _ := f.o.Store.LogStatuses(0, math.MaxInt)
 	for _, s := range statuses {
@@ -121,8 +119,8 @@ func (f *Federation) judge(ctx context.Context) {
 			}
 		}
 		signed := max(s.Size, s.Checkpoint.Size)
-		if copies != nil && !s.Frozen {
-			signed = max(signed, copies.SignedSize(s.Origin))
+		if !s.Frozen {
+			signed = max(signed, f.mirror.SignedSize(s.Origin))
 		}
 		_, retired := f.registry.Retired(s.Origin)
 		if f.endsInFuture(s.Origin) {
@@ -142,13 +140,12 @@ func (f *Federation) judge(ctx context.Context) {
 			l.Listed = slices.ContainsFunc(m.Peers, func(peer string) bool { return slices.Contains(named, peer) })
 		})
 	}
-	if copies != nil { // after the statuses, so that it covers all the entries that they count
-		for _, origin := range copies.HeldBack(ctx) {
-			change(origin, func(l *coverage.Log) { l.HeldBack = true })
-		}
-		for _, bug := range copies.Bugs() {
-			change(bug.Origin, func(l *coverage.Log) { l.Stuck = true })
-		}
+	// This comes after the statuses, so that it covers all the entries that they count.
+	for _, origin := range f.mirror.HeldBack(ctx) {
+		change(origin, func(l *coverage.Log) { l.HeldBack = true })
+	}
+	for _, bug := range f.mirror.Bugs() {
+		change(bug.Origin, func(l *coverage.Log) { l.Stuck = true })
 	}
 	statusOfPeers := f.registry.Status()
 	inContact := make(map[string]bool, len(statusOfPeers))
@@ -172,7 +169,7 @@ func (f *Federation) judge(ctx context.Context) {
 			l.Source = client.SourceRelayed
 			l.Closed = f.registry.Closed(relayed.Origin.Domain)
 			l.RelayDown = !inContact[relayed.Via]
-			l.Unrelayed = copies != nil && copies.LacksUnrelayed(relayed.Origin.Domain)
+			l.Unrelayed = f.mirror.LacksUnrelayed(relayed.Origin.Domain)
 		})
 	}
 	if f.o.OnlyReads != nil {
@@ -207,8 +204,7 @@ func failureOf(s *peers.Status) string {
 
 // endsInFuture is [mirror.Mirror.EndsInFuture], unless this node's own clock may be the wrong one.
 func (f *Federation) endsInFuture(origin string) bool {
-	copies, ok := f.mirror.(*mirror.Mirror)
-	return ok && copies.EndsInFuture(origin) && f.o.Clocks.Disputed() == nil
+	return f.mirror.EndsInFuture(origin) && f.o.Clocks.Disputed() == nil
 }
 
 // shownSizes has the size of each peer's own log at its last poll, because the answer to a poll leaves

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"mirnode/gossip/mirror"
 	"mirnode/internal/base/contain"
 	"mirnode/internal/serving/peers"
 	"mirnode/protocol"
@@ -42,8 +41,7 @@ func (f *Federation) askOverdue(ctx context.Context) {
 func (f *Federation) askForBodies(ctx context.Context, domain string) error {
 	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()
-	copies := f.mirror.(*mirror.Mirror) // no other reports such bodies
-	return copies.FetchUnrelayed(ctx, domain, func(ctx context.Context) (peers.Peer, error) {
+	return f.mirror.FetchUnrelayed(ctx, domain, func(ctx context.Context) (peers.Peer, error) {
 		ctx, cancel := context.WithTimeout(ctx, inquiryTimeout)
 		defer cancel()
 		return f.registry.NodeOf(ctx, domain)

@@ -66,8 +66,8 @@ func (f *Federation) Run(ctx context.Context) error {
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTimeout)
 	defer cancel()
 	f.saveCoverage(last)
-	if m, ok := f.mirror.(*mirror.Mirror); ok && f.isConfirmed() {
-		if err := m.RecordStop(last); err != nil {
+	if f.isConfirmed() {
+		if err := f.mirror.RecordStop(last); err != nil {
 			f.log.Debug("the clean stop cannot be recorded, so the next start waits for the peers", "error", err)
 		}
 	}
@@ -201,9 +201,8 @@ func (f *Federation) keepForks(ctx context.Context) {
 
 // keepMerging fetches the records in the other branches of frozen logs.
 func (f *Federation) keepMerging(ctx context.Context) {
-	m, ok := f.mirror.(*mirror.Mirror)
-	for ok && sleep(ctx, jitter(retryMin), nil) {
-		if err := m.MergeForks(ctx); err != nil && ctx.Err() == nil {
+	for sleep(ctx, jitter(retryMin), nil) {
+		if err := f.mirror.MergeForks(ctx); err != nil && ctx.Err() == nil {
 			f.log.Debug("a branch of a frozen log cannot be read", "error", err)
 		}
 	}
