@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -117,6 +118,21 @@ func testSlowBackups(d *desk) {
 		time.Sleep(100 * time.Second) // in virtual time
 	}
 	d.must("backup slow --operator $SLOW")
+
+	var sent atomic.Bool
+	var later atomic.Int32
+	d.values["STOPPING"] = bubble.NewServer(d.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if sent.Swap(sent.Load() || r.URL.Path == "/admin/backup") {
+			later.Add(1)
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
+		node.ServeHTTP(w, r)
+	})).URL
+	d.must("backup last --operator $STOPPING")
+	if got := later.Load(); got != 1 {
+		d.t.Errorf("a node that stops after its backup is asked %d more times, want once", got)
+	}
 
 	for _, stops := range []http.HandlerFunc{
 		func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
