@@ -100,7 +100,9 @@ func (s *keyStory) checkClaim(name string) {
 		s.expect(name+", saved proof of 0.6", s.verdictOf(s.mir, "assertion", "verify", s.asRelease(page)), s.want[3])
 	}
 	s.expectOfScript(name, "claim", string(s.claim.Raw()), s.want[4])
-	s.expect(name+", claim verify", s.verdictOf(s.mir, "claim", "verify", s.save("claim.json", s.claim.Raw())), s.want[5])
+	file := s.save("claim.json", s.claim.Raw())
+	s.expect(name+", claim verify with a node", s.verdictOf(s.mir, "claim", "verify", file), s.want[2])
+	s.expect(name+", claim verify", s.verdictOf(s.withoutNode(), "claim", "verify", file), s.want[5])
 }
 
 var keyFacts = regexp.MustCompile(`(?s),\s*"key": \{.*?\},\s*"loggedAt": "[^"]*"`)

@@ -203,6 +203,9 @@ func (d *desk) keep(rule, text string) {
 // followUp does what a user would do with the output of a step.
 func (d *desk) followUp(s step, got outcome) {
 	d.t.Helper()
+	if s.save != "" {
+		d.write(s.save, got.output)
+	}
 	if s.keep != "" {
 		d.keep(s.keep, got.output+got.messages)
 	}

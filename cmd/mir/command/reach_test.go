@@ -24,6 +24,7 @@ type step struct {
 	once   bool   // it has a request that must not be repeated after a lost answer
 	ends   bool   // it deletes something, so a second run may be refused
 	keep   string // NAME=PATTERN saves the first match in what it prints as $NAME
+	save   string // the file that gets its output
 	dns    bool   // its output is a record that the domain then publishes
 }
 
@@ -71,7 +72,8 @@ var tour = []step{
 	{line: "issuer events setup $DOMAIN", once: true},
 	{line: "events send events.csv --json --api-key-file all.key", keep: `EVENT=claim_\w{64}`},
 	{line: "events list --api-key-file all.key"},
-	{line: "events show $EVENT --api-key-file all.key"},
+	{line: "events show $EVENT --api-key-file all.key", save: "event.json"},
+	{line: "events verify event.json", public: true},
 	{line: "history --user anna --api-key-file all.key"},
 	{line: "link invite --user anna --api-key-file all.key"},
 	{line: "link status --user anna --api-key-file all.key"},

@@ -10,8 +10,8 @@ import (
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
-	"mirnode/cmd/mir/internal/claim"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 )
@@ -33,7 +33,9 @@ func verifySavedClaim(
 	c, logged, err := saved.VerifyRetired(cmd.Context(), network, keys, retired)
 	note, late := keyend.Judge(saved.Key, saved.LoggedAt)
 	if err == nil && node != nil && !refreshed {
-		if key := disownedKey(node, c); key != nil {
+		// Even a node that lacks the claim knows these. Without it, the report leaves a later end open.
+		now, _ := keysource.NewEnds(cmd, node).Of(c)
+		if key := keysource.Disowned(now); key != nil {
 			source = node.Base.Host
 			if note, late = judgeProved(key, logged); late != nil {
 				err = late
@@ -94,16 +96,6 @@ func refreshKeyFacts(node *cli.Client, saved *proof.SavedClaim) bool {
 	}
 	saved.Key, saved.LoggedAt = stored.Key, stored.LoggedAt
 	return true
-}
-
-// disownedKey returns the revocation or theft of a claim's key, or nil. Even a node that lacks the claim knows those.
-func disownedKey(node *cli.Client, c *protocol.Claim) *client.ClaimKey {
-	key, err := claim.AskKey(node, c)
-	if err != nil || !keyend.OfClaim(key).Disowned() {
-		return nil // the report says that a later end is not ruled out
-	}
-	key.ExpiredAt = time.Time{} // only the claim's record says from when an expiry counts
-	return key
 }
 
 // judgeProved is keyend.Judge for a revoked or stolen key, as of the time in a proof's receipt. A proof without a

@@ -95,7 +95,7 @@ func canonicalLines(cmd *cobra.Command, name string, form verifier.Form, details
 					return appendLine(answer, lineReport{Line: number, Result: verdict.Result(), Code: refusal.Code,
 						Error: refusal.Message, Hint: refusal.Hint})
 				}
-				return appendResult(answer, verdict, nil)
+				return appendResult(answer, newVerifyReport(verdict, nil))
 			}
 			if details {
 				return appendLine(answer, lineReport{Line: number, Canonical: string(canonical)})

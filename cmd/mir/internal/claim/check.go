@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -62,6 +63,8 @@ type Checker struct {
 
 	cmd    *cobra.Command
 	node   *cli.Client
+	ends   *keysource.Ends
+	asking sync.Mutex // lets the lines of a stream ask about one claim at a time
 	policy verifier.Policy
 	keys   verifier.KeySource // nil until the first claim needs them
 	close  func() error
@@ -70,7 +73,7 @@ type Checker struct {
 
 // NewChecker returns a Checker that follows the command's flags for finding keys. It sends nothing.
 func NewChecker(cmd *cobra.Command, node *cli.Client) *Checker {
-	return &Checker{cmd: cmd, node: node}
+	return &Checker{cmd: cmd, node: node, ends: keysource.NewEnds(cmd, node)}
 }
 
 // Close ends any look-ups of keys.
@@ -107,6 +110,11 @@ func (c *Checker) given(text []byte) *Check {
 	if refusal, ok := errors.AsType[*protocol.Error](err); ok {
 		return invalid(refusal)
 	}
+	return c.parsed(claim)
+}
+
+// parsed checks a well-formed claim that the user has given.
+func (c *Checker) parsed(claim *protocol.Claim) *Check {
 	stored, held, _, err := askClaim(c.node, claim.ID())
 	// The ID hashes only the signature, so a forged copy has that of the genuine claim.
 	if err == nil && held.RecordHash() == claim.RecordHash() {
@@ -118,7 +126,7 @@ func (c *Checker) given(text []byte) *Check {
 		check.noteMissing(err)
 	}
 	// A node that refuses the claim, as it does for a blocked domain, still knows what has become of the key.
-	if check.Code != protocol.InvalidSignature && !cli.IsNoAnswer(err) {
+	if check.Code != protocol.InvalidSignature && (!cli.IsNoAnswer(err) || c.ends.HasAnswered(claim)) {
 		c.judgeKeyNow(check)
 	}
 	return check

@@ -1,13 +1,11 @@
 package claim
 
 import (
-	"cmp"
-	"net/url"
-	"slices"
 	"time"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
@@ -20,8 +18,8 @@ import (
 // the claim was logged in time, there is no verdict. An expiry is only a warning.
 func (c *Checker) judgeKeyNow(k *Check) {
 	var err error
-	if k.KeyStatus, err = AskKey(c.node, k.claim); err != nil {
-		k.Warning = "the node has not said whether the key was revoked or reported as stolen: " + cli.FaultOf(err).Message
+	if k.KeyStatus, err = c.ends.Of(k.claim); err != nil {
+		k.Warning = keysource.Unsaid(err)
 		return
 	}
 	note, _ := keyend.Judge(k.KeyStatus, time.Time{})
@@ -49,40 +47,17 @@ func (k *Check) isDatedAfterItsKey() bool {
 	return late != nil
 }
 
-// AskKey returns the present state of a claim's key, or nil if the node does not know that key. It sends only
-// the claim's domain. The error is that of the request.
-func AskKey(node *cli.Client, claim *protocol.Claim) (*client.ClaimKey, error) {
-	report, _, err := cli.Get[client.KeyReport](node, "/domains/"+url.PathEscape(claim.Host())+"/keys")
-	if err != nil {
-		return nil, err
-	}
-	return keyNow(report, claim.KeyFingerprint), nil
-}
-
-// keyNow returns the state of a key in a node's report on its domain, or nil if the report lacks that key.
-func keyNow(report *client.KeyReport, fingerprint string) *client.ClaimKey {
-	var key client.ClaimKey
-	for _, published := range report.Keys {
-		if published.Fingerprint != fingerprint {
-			continue
-		}
-		key.Status = client.KeyPublished
-		if keyend.Published(protocol.DomainKey{Expires: published.Expires}).At(time.Now()) != "" {
-			key.ExpiredAt = published.Expires
-		}
-	}
-	if i := slices.IndexFunc(report.KeyFacts, func(f client.KeyFacts) bool { return f.Fingerprint == fingerprint }); i >= 0 {
-		facts := report.KeyFacts[i]
-		if theft, stolen := facts.Theft(""); stolen {
-			key.CompromisedSince = theft.Since
-		}
-		if !facts.RevokedAt.IsZero() {
-			key.Status, key.Since = client.KeyRevoked, facts.RevokedAt
-		}
-	}
-	if key == (client.ClaimKey{}) {
+// withKeyEnd returns the report of `mir lookup` on a claim that the protocol has accepted, if the node says that
+// its key has ended. Only then does the node learn the claim's ID. Otherwise it returns nil, as does a nil Checker.
+func (c *Checker) withKeyEnd(verdict verifier.Verdict, err error) *verifyReport {
+	if c == nil || err != nil || !verdict.Accepted() || keyend.OfClaim(c.ends.OrWarn(verdict.Claim)).First().IsZero() {
 		return nil
 	}
-	key.Status = cmp.Or(key.Status, client.KeyWithdrawn)
-	return &key
+	c.asking.Lock()
+	defer c.asking.Unlock()
+	check := c.parsed(verdict.Claim)
+	if note, _ := keyend.Judge(check.KeyStatus, check.LoggedAt); note != "" && check.exit() == nil {
+		check.Warning = "the node says that " + note
+	}
+	return check.verifyReport
 }

@@ -19,10 +19,10 @@ import (
 // outcomes counts the results of one command. It is safe for concurrent use.
 type outcomes struct{ rejected, unreachable atomic.Int64 }
 
-func (o *outcomes) add(verdict verifier.Verdict, err error) {
-	if err != nil {
+func (o *outcomes) add(result string, code protocol.Code) {
+	if result == cli.ResultUnreachable {
 		o.unreachable.Add(1)
-	} else if !verdict.Accepted() {
+	} else if code != "" {
 		o.rejected.Add(1)
 	}
 }
@@ -140,6 +140,7 @@ func (r *verifyReport) page(out io.Writer, name string) *cli.Page {
 	for _, flag := range r.Flags {
 		page.Add("note", flagTexts[flag])
 	}
+	page.Add("note", r.Warning)
 	for _, warning := range r.warnings {
 		page.Add("note", warning)
 	}

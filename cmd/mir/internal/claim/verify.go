@@ -3,6 +3,7 @@ package claim
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -29,9 +30,11 @@ func newClaimVerifyCommand() *cobra.Command {
 			"network. The exit code is 0 if all were accepted, 1 if one was rejected, 3 if a key could not be\n" +
 			"looked up because the domain does not answer. A saved proof gets no verdict and exit code 2:\n" +
 			"check it with `mir lookup`, which also finds a claim in a message.\n\n" +
-			"A file is verified without asking any node. For an ID or a link, the claim is fetched from a node\n" +
-			"first, as with `mir lookup`. It is rejected if that node says that it was logged after its key had\n" +
-			"ended. The exit code is also 1 if the node has no public record of it.\n\n" +
+			"If you name a node, it is asked whether the key has ended, and the verdict is that of `mir lookup`.\n" +
+			"The node learns only the domain, and the claim's ID if the key has ended. If it does not answer, the\n" +
+			"command warns and goes on. With --keys, no node is asked about a file.\n\n" +
+			"For an ID or a link, the claim is fetched from a node first. The exit code is also 1 if that node has\n" +
+			"no public record of it.\n\n" +
 			"A file may be in UTF-8 or UTF-16. Standard input is verified byte for byte, like a submission.\n\n" +
 			"With --ndjson, reads one claim per line and writes one result per line in the same order:\n" +
 			"{\"result\":\"ACCEPT\"} or {\"result\":\"REJECT\",\"code\":\"…\"}; {\"result\":\"UNREACHABLE\"}\n" +
@@ -53,26 +56,29 @@ func newClaimVerifyCommand() *cobra.Command {
 			if records != nil {
 				return verifyRecords(cmd, policy, records)
 			}
-			if cmd.Flags().Changed(cli.FlagNode) {
-				return cli.WithHint("--"+cli.FlagNode+" is for an ID or a link, and no node is asked about a file",
-					"To hear what a node knows about a claim in a file, run: mir lookup FILE")
+			if details && !ndjson {
+				return errors.New("--details is for --ndjson")
 			}
 			keys, err := keysource.ForClaims(cmd)
 			if err != nil {
 				return err
 			}
 			defer keys.Close() //nolint:errcheck // nothing was written
-			v := verifier.New(keys, verifier.Options{})
+			v := fileVerifier{protocol: verifier.New(keys, verifier.Options{}), policy: policy}
+			ends, err := keysource.NamedEnds(cmd)
+			if err != nil {
+				return err
+			}
+			if ends != nil {
+				v.node = &Checker{cmd: cmd, node: ends.Node, ends: ends, policy: policy, keys: keys}
+			}
 			if len(args) == 0 {
 				args = []string{cli.StdinName}
 			}
 			if ndjson {
-				return verifyLines(cmd, v, policy, keys.LineWork, args, details || cli.WantsJSON(cmd))
+				return verifyLines(cmd, v, keys.LineWork, args, details || cli.WantsJSON(cmd))
 			}
-			if details {
-				return errors.New("--details is for --ndjson")
-			}
-			return verifyFiles(cmd, v, policy, args)
+			return verifyFiles(cmd, v, args)
 		},
 	}
 	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "read one claim per line, and write one result per line")
@@ -122,8 +128,24 @@ func verifyRecords(cmd *cobra.Command, policy verifier.Policy, records []shareli
 	return cli.VerifyEach(cmd, records, checker.Show)
 }
 
+// fileVerifier verifies the claims that the user has given, instead of naming them.
+type fileVerifier struct {
+	protocol *verifier.Verifier
+	policy   verifier.Policy
+	node     *Checker // nil if no node is asked
+}
+
+// verify returns the protocol's verdict, and a report that also has what the node knows about the key.
+func (v fileVerifier) verify(ctx context.Context, data []byte) (verifier.Verdict, *verifyReport) {
+	verdict, err := v.protocol.Verify(ctx, data, v.policy)
+	if report := v.node.withKeyEnd(verdict, err); report != nil {
+		return verdict, report
+	}
+	return verdict, newVerifyReport(verdict, err)
+}
+
 // verifyFiles verifies one claim per file and prints each result.
-func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Policy, names []string) error {
+func verifyFiles(cmd *cobra.Command, v fileVerifier, names []string) error {
 	var tally outcomes
 	unread := false
 	for _, name := range names {
@@ -135,15 +157,13 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		} else if err != nil {
 			return err
 		}
-		verdict, err := v.Verify(cmd.Context(), data, policy)
+		verdict, report := v.verify(cmd.Context(), data)
 		if cmd.Context().Err() != nil {
 			return cli.ErrInterrupted
 		}
-		tally.add(verdict, err)
-		report := newVerifyReport(verdict, err)
+		tally.add(report.Result, report.Code)
 		report.fromMirror = cli.HasOwnMirror(cmd) && cli.Flag(cmd, "keys") == ""
-		if name == cli.StdinName && err == nil && !verdict.Accepted() &&
-			!bytes.Equal(textfile.Decode(data), data) {
+		if name == cli.StdinName && verdict.Code != "" && !bytes.Equal(textfile.Decode(data), data) {
 			report.Hint =
 				"It is in UTF-16 or has a byte order mark, and a claim is UTF-8 without one. Convert it, or name its " +
 					"file: mir claim verify FILE"
@@ -156,9 +176,8 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		if verdict.Code == protocol.KeyNotFound && verdict.Claim != nil && cli.Flag(cmd, "keys") == "" {
 			report.warnings = append(report.warnings, removedKeyNote(verdict.Claim))
 		}
-		if verdict.Accepted() && err == nil && cli.Flag(cmd, "keys") == "" {
-			report.warnings = append(slices.Clip(report.warnings),
-				cli.Suggested(cmd, "no node was asked whether the key has been revoked or stolen; to ask one, run: mir lookup FILE"))
+		if report.exit() == nil && v.node == nil && cli.Flag(cmd, "keys") == "" {
+			report.warnings = append(slices.Clip(report.warnings), keysource.NotAsked)
 		}
 		if len(names) > 1 {
 			report.File = name
@@ -192,8 +211,7 @@ func removedKeyNote(claim *protocol.Claim) string {
 }
 
 // verifyLines verifies one claim per line.
-func verifyLines(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Policy, work cli.LineWork, names []string,
-	details bool) error {
+func verifyLines(cmd *cobra.Command, v fileVerifier, work cli.LineWork, names []string, details bool) error {
 	if len(names) > 1 {
 		return errors.New("--ndjson reads a single stream: name one file, or none to read standard input")
 	}
@@ -206,16 +224,15 @@ func verifyLines(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 	err = cli.ProcessLines(cmd.Context(), textfile.NewReader(in), cmd.OutOrStdout(), work,
 		func(number int, line, answer []byte) []byte {
 			cli.WarnSpansLines(cmd, number, line)
-			verdict, err := v.Verify(cmd.Context(), line, policy)
-			tally.add(verdict, err)
+			_, report := v.verify(cmd.Context(), line)
+			tally.add(report.Result, report.Code)
 			if details {
-				report := newVerifyReport(verdict, err)
 				return appendLine(answer,
 					lineReport{
 						Line: number, Result: report.Result, Code: report.Code, Error: report.Error, Hint: report.Hint,
 					})
 			}
-			return appendResult(answer, verdict, err)
+			return appendResult(answer, report)
 		})
 	if err != nil {
 		return err
@@ -243,14 +260,10 @@ func appendLine(b []byte, report lineReport) []byte {
 
 // appendResult appends a verdict as one line of JSON. Codes are plain ASCII, so nothing needs
 // escaping.
-func appendResult(b []byte, verdict verifier.Verdict, err error) []byte {
-	switch {
-	case err != nil:
-		return append(b, `{"result":"UNREACHABLE"}`+"\n"...)
-	case verdict.Accepted():
-		return append(b, `{"result":"ACCEPT"}`+"\n"...)
+func appendResult(b []byte, report *verifyReport) []byte {
+	b = append(append(b, `{"result":"`...), report.Result...)
+	if report.Code != "" {
+		b = append(append(b, `","code":"`...), report.Code...)
 	}
-	b = append(b, `{"result":"REJECT","code":"`...)
-	b = append(b, verdict.Code...)
 	return append(b, `"}`+"\n"...)
 }

@@ -11,6 +11,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keysource"
 	"mirnode/internal/base/textfile"
+	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -23,7 +24,9 @@ func NewEventVerifyCommand() *cobra.Command {
 		Long: "Verifies the domain's signature on the claim, and that the receipt commits to exactly this claim. The\n" +
 			"file comes from `mir events show`, from the portal or from a person's account page.\n\n" +
 			"The event is not sent anywhere. With --keys and --" + cli.FlagLogKey + " the command works offline;\n" +
-			"otherwise it looks up the keys that the two domains publish.\n\n" +
+			"otherwise it looks up the keys that the two domains publish. If you name a node and give no --keys,\n" +
+			"that node is asked about the domain. The event is then rejected if its receipt is dated after a\n" +
+			"revocation or theft of its key. If the node does not answer, the command warns and goes on.\n\n" +
 			"The exit code is 0 if the event is valid, 1 if it is not, and 3 if a key cannot be looked up now.",
 		Example: "  mir events verify event.json\n" +
 			"  dig +short TXT _mir-key.shop.example > shop.txt\n" +
@@ -35,9 +38,13 @@ func NewEventVerifyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			ends, err := keysource.NamedEnds(cmd)
+			if err != nil {
+				return err
+			}
 			report := new(eventReport)
 			var end *cli.Exit
-			report.Verdict, end = cli.VerdictOf(report.verifyEvent(cmd, textfile.Decode(data)))
+			report.Verdict, end = cli.VerdictOf(report.verifyEvent(cmd, ends, textfile.Decode(data)))
 			if report.Result == cli.ResultUnreachable {
 				report.Hint = "Try again later, or verify offline: give the shop's key with --keys, " +
 					"and the node's key with --" + cli.FlagLogKey + "."
@@ -46,6 +53,7 @@ func NewEventVerifyCommand() *cobra.Command {
 		},
 	}
 	keysource.AddLogKeyFlags(cmd)
+	cli.AddReaderFlags(cmd, cli.LooksUp)
 	cmd.Flags().String("keys", "", "read the keys of the event's domain from this file: its TXT records or its mir.json")
 	cmd.Flags().String("key-name", "", "use only the key with this name in the --keys file")
 	return cmd
@@ -58,9 +66,10 @@ type eventReport struct {
 	Type      string `json:"type,omitzero"`
 	Subject   string `json:"subject,omitzero"`
 	Timestamp string `json:"timestamp,omitzero"`
+	Warning   string `json:"warning,omitzero"` // that the key has ended since the event was logged
 }
 
-func (r *eventReport) verifyEvent(cmd *cobra.Command, data []byte) error {
+func (r *eventReport) verifyEvent(cmd *cobra.Command, ends *keysource.Ends, data []byte) error {
 	var event client.PrivateEvent
 	if json.Unmarshal(data, &event) != nil || event.Claim == nil || event.Salt == "" {
 		return &cli.Rejection{
@@ -83,6 +92,15 @@ func (r *eventReport) verifyEvent(cmd *cobra.Command, data []byte) error {
 	defer keys.Close()
 	if err := r.verify(cmd, keys, data, claim); err != nil {
 		return err
+	}
+	if ends != nil {
+		note, late := keyend.Judge(keysource.Disowned(ends.OrWarn(claim)), r.Entry.IngestedAt)
+		if late != nil {
+			return &cli.Rejection{Fault: "key", Message: "the node says that " + late.Message, Hint: late.Hint}
+		}
+		if note != "" {
+			r.Warning = "the node says that " + note + ", if the clock of " + r.Origin + " can be trusted"
+		}
 	}
 	r.Domain, r.Type, r.Subject, r.Timestamp = claim.Host(), claim.Type, claim.Subject, claim.Timestamp
 	return nil
@@ -108,6 +126,7 @@ func (r *eventReport) eventPage(out io.Writer, name string) *cli.Page {
 	page.Add("happened", r.Timestamp)
 	page.Add("subject", r.Subject)
 	r.describe(page)
+	page.Add("note", r.Warning)
 	return page
 }
 
