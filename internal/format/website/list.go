@@ -4,7 +4,7 @@
 // A page is read in five steps: what it declares to programs (declared.go), where its article is
 // (outline.go), which pictures that part shows (shown.go), what is written beside each
 // (credits.go), and when it was published (date.go). picture.go recognises the sizes and formats of
-// one picture.
+// one picture, and encoding.go converts lists and pages to UTF-8.
 //
 // It reads sitemaps in XML and in plain text (sitemaps.org, with Google's extensions for images and
 // videos), RSS 1.0 and 2.0, and Atom, the feeds with Media RSS. Elements are recognised by their local
@@ -22,12 +22,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"golang.org/x/net/html"
-	"golang.org/x/net/html/charset"
-
-	"mirnode/internal/base/textfile"
 )
 
 // MaxListBytes is the size of the largest sitemap that sitemaps.org allows, once it is unpacked.
@@ -36,6 +32,10 @@ const MaxListBytes = 50 << 20
 // MaxElements bounds the elements in one entry of a list. A sitemap's entry may name 1,000
 // pictures.
 const MaxElements = 10_000
+
+// maxBaseBytes bounds an xml:base, which every address in its scope repeats. It is the length of the
+// longest address that sitemaps.org allows.
+const maxBaseBytes = 2048
 
 // ErrNoList is the error for a document that is neither a sitemap nor a feed.
 var ErrNoList = errors.New("it is not a sitemap or a feed")
@@ -47,6 +47,9 @@ var errPHPWarning = errors.New("it begins with a warning from PHP, or with other
 type List struct {
 	Sitemaps []Entry `json:"sitemaps,omitempty"` // of a sitemap index
 	Pages    []Entry `json:"pages,omitempty"`
+	// HasStrayBytes means that the list has bytes that are not valid UTF-8, and declares no other
+	// encoding. Its texts and addresses have U+FFFD in their place.
+	HasStrayBytes bool `json:"hasStrayBytes,omitzero"`
 }
 
 // Entry is a page or a further sitemap.
@@ -101,66 +104,97 @@ func (e *element) read(decoder *xml.Decoder, room *int) error {
 	}
 }
 
-// ParseList parses a sitemap or a feed that was found at base. The error is ErrNoList, or says why
-// the document cannot be read.
-func ParseList(document []byte, base *url.URL) (*List, error) {
-	if textfile.IsUnmarkedUTF16(document) {
-		return nil, textfile.ErrNotText
+// ParseList parses a sitemap or a feed that was found at an address. It ignores the characters that
+// XML forbids, and whatever follows the root element. The error is ErrNoList, or says why the
+// document cannot be read.
+func ParseList(document []byte, at *url.URL) (*List, error) {
+	text, hasStrayBytes, err := decodeList(document)
+	if err != nil {
+		return nil, err
 	}
-	document = textfile.Decode(document)
-	if bytes.HasPrefix(bytes.TrimSpace(document), []byte("http")) {
-		return parseText(string(document), base)
+	parse := parseXML
+	if bytes.HasPrefix(bytes.TrimSpace(text), []byte("http")) {
+		parse = parseText
 	}
+	list, err := parse(text, at)
+	if err != nil {
+		return nil, err
+	}
+	list.HasStrayBytes = hasStrayBytes
+	return list, nil
+}
+
+// parseXML parses a list that decodeList has converted.
+func parseXML(document []byte, at *url.URL) (*List, error) {
 	decoder := xml.NewDecoder(bytes.NewReader(document))
 	decoder.Strict, decoder.Entity = false, xml.HTMLEntity // feeds often have a bare & or an &nbsp;
-	decoder.CharsetReader = func(label string, in io.Reader) (io.Reader, error) {
-		// A headline is signed permanently, so it must not be garbled. Valid UTF-8 stays as it is,
-		// whatever it declares. UTF-16 is already decoded, and the decoder of UTF-8 would hide a
-		// stray byte.
-		if _, name := charset.Lookup(label); utf8.Valid(document) || strings.HasPrefix(name, "utf-") {
-			return in, nil
-		}
-		return charset.NewReaderLabel(label, in)
-	}
-	list, root := new(List), ""
+	decoder.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
 	for {
 		token, err := decoder.Token()
-		start, isStart := token.(xml.StartElement)
+		root, isRoot := token.(xml.StartElement)
 		switch {
-		case errors.Is(err, io.EOF) && root == "":
-			return nil, ErrNoList
 		case errors.Is(err, io.EOF):
-			return list, nil
-		case !isStart:
-		case root == "" && start.Name.Local == "br":
+			return nil, ErrNoList
+		case err != nil:
+			return nil, damaged(err)
+		case !isRoot:
+		case root.Name.Local == "br":
 			return nil, errPHPWarning
-		case root == "":
-			root = start.Name.Local
-			if entryOf[root] == "" {
-				return nil, ErrNoList
-			}
-		case start.Name.Local == entryOf[root]:
-			e, room := element{XMLName: start.Name}, MaxElements
-			if err = e.read(decoder, &room); err == nil {
-				list.add(&e, base, room < 0)
+		case entryOf[root.Name.Local] == "":
+			return nil, ErrNoList
+		default:
+			return readRoot(decoder, &element{XMLName: root.Name, Attributes: root.Attr}, at)
+		}
+	}
+}
+
+func damaged(cause error) error { return fmt.Errorf("it is cut off or damaged: %w", cause) }
+
+// readRoot reads the entries of a list, up to the end of its root element.
+func readRoot(decoder *xml.Decoder, root *element, at *url.URL) (*List, error) {
+	list := new(List)
+	bases := []*url.URL{root.base(at)} // one for each open element
+	for len(bases) > 0 {
+		token, err := decoder.Token()
+		switch token := token.(type) {
+		case xml.EndElement:
+			bases = bases[:len(bases)-1]
+		case xml.StartElement:
+			e := element{XMLName: token.Name, Attributes: token.Attr}
+			base := e.base(bases[len(bases)-1])
+			switch {
+			case e.XMLName.Local == entryOf[root.XMLName.Local]:
+				room := MaxElements
+				if err = e.read(decoder, &room); err == nil {
+					list.add(&e, at, base, room < 0)
+				}
+			case len(bases) == MaxElements:
+				err = fmt.Errorf("its elements are nested more than %d deep", MaxElements)
+			default:
+				bases = append(bases, base)
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("it is cut off or damaged: %w", err)
+			return nil, damaged(err)
 		}
 	}
+	// A stray end tag, such as </p>, also closes the root, which would lose the later entries. The
+	// decoder then fails without reading any further.
+	end := decoder.InputOffset()
+	_, err := decoder.Token()
+	if _, isSyntax := errors.AsType[*xml.SyntaxError](err); isSyntax && decoder.InputOffset() == end {
+		return nil, damaged(err)
+	}
+	return list, nil
 }
 
 // entryOf has the name of the entries under each kind of root element.
 var entryOf = map[string]string{"sitemapindex": "sitemap", "urlset": "url", "rss": "item", "RDF": "item", "feed": "entry"}
 
 // parseText parses a sitemap that has one address on each line.
-func parseText(document string, base *url.URL) (*List, error) {
-	if !utf8.ValidString(document) {
-		return nil, errors.New("it is not in UTF-8, which a sitemap in plain text has to be")
-	}
+func parseText(document []byte, base *url.URL) (*List, error) {
 	list := new(List)
-	for _, line := range strings.FieldsFunc(document, func(r rune) bool { return r == '\n' || r == '\r' }) {
+	for _, line := range strings.FieldsFunc(string(document), func(r rune) bool { return r == '\n' || r == '\r' }) {
 		switch line = strings.TrimSpace(line); {
 		case line == "":
 		case !strings.HasPrefix(line, "http") || resolve(base, line) == "":
@@ -172,11 +206,12 @@ func parseText(document string, base *url.URL) (*List, error) {
 	return list, nil
 }
 
-func (l *List) add(e *element, base *url.URL, tooLarge bool) {
+// add adds an entry. at is the list's address, and base is what xml:base makes of it in the entry.
+func (l *List) add(e *element, at, base *url.URL, tooLarge bool) {
 	entry := Entry{URL: resolve(base, e.textOf("loc")), Version: e.textOf("lastmod"), InSitemap: true}
 	if name := e.XMLName.Local; name == "item" || name == "entry" {
 		// An item's date often stays the same when its article is edited.
-		entry = Entry{URL: resolve(base, e.article()), Version: fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, *e)))}
+		entry = Entry{URL: e.article(base), Version: fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, *e)))}
 	}
 	page, err := url.Parse(entry.URL)
 	switch {
@@ -187,7 +222,10 @@ func (l *List) add(e *element, base *url.URL, tooLarge bool) {
 		l.Pages = append(l.Pages, Entry{URL: entry.URL, TooLarge: true})
 	default:
 		found := albumOf(nil)
-		e.findPictures(page, Picture{}, found.add)
+		if base == at { // without an xml:base, pictures are relative to their article
+			base = page
+		}
+		e.findPictures(page, base, Picture{}, found.add)
 		entry.Pictures = found.list()
 		entry.Headline, entry.Published = e.publication()
 		l.Pages = append(l.Pages, entry)
@@ -205,19 +243,33 @@ func (e *element) publication() (headline, published string) {
 	return plainText(e.textOf("title")), formatDay(day)
 }
 
-// article returns the address of the article of a feed's item.
-func (e *element) article() string {
+// base returns the address against which the links in an element are resolved. That is outer, unless
+// the element has an xml:base.
+func (e *element) base(outer *url.URL) *url.URL {
+	declared := e.attribute("base")
+	if declared == "" {
+		return outer
+	}
+	base, err := outer.Parse(declared)
+	if err != nil || len(base.String()) > maxBaseBytes {
+		return outer
+	}
+	return base
+}
+
+// article returns the absolute address of the article of a feed's item, or "".
+func (e *element) article(base *url.URL) string {
 	guid := ""
 	for i := range e.Children {
 		switch child := &e.Children[i]; child.XMLName.Local {
 		case "link":
 			address := cmp.Or(child.attribute("href"), strings.TrimSpace(child.Text))
 			if rel := child.attribute("rel"); address != "" && (rel == "" || rel == "alternate") {
-				return address
+				return resolve(child.base(base), address)
 			}
 		case "guid":
 			if child.attribute("isPermaLink") != "false" {
-				guid = child.Text
+				guid = resolve(child.base(base), child.Text)
 			}
 		}
 	}
@@ -226,21 +278,21 @@ func (e *element) article() string {
 
 // findPictures passes the pictures in an entry to found. p has the credits of the enclosing
 // elements, and as in Media RSS, the nearest ones apply.
-func (e *element) findPictures(page *url.URL, p Picture, found func(Picture)) {
+func (e *element) findPictures(page, base *url.URL, p Picture, found func(Picture)) {
 	if own := slices.Concat(e.textsOf("credit"), e.textsOf("copyright")); len(own) > 0 {
 		p.FeedCredits = addText(nil, own...)
 	}
 	inherited := p
 	name := e.XMLName.Local
 	switch {
-	case p.addFile(page, e.mediaAddress()):
+	case p.addFile(base, e.mediaAddress()):
 		for _, caption := range slices.Concat(e.textsOf("caption"), e.textsOf("description")) {
 			p.addCaption(plainText(caption))
 		}
 		found(p)
 	case name == "encoded", name == "description", name == "content", name == "summary":
 		// HTML that cannot be parsed is on the article's page too, where it is reported.
-		if d, err := parseDocument(strings.NewReader(e.asHTML()), page); err == nil {
+		if d, err := parseDocument(strings.NewReader(e.asHTML()), page, base); err == nil {
 			for _, shown := range d.pictures() {
 				found(shown)
 			}
@@ -248,7 +300,7 @@ func (e *element) findPictures(page *url.URL, p Picture, found func(Picture)) {
 	}
 	for i := range e.Children {
 		if e.attribute("type") != "xhtml" {
-			e.Children[i].findPictures(page, inherited, found)
+			e.Children[i].findPictures(page, e.Children[i].base(base), inherited, found)
 		}
 	}
 }

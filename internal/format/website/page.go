@@ -9,10 +9,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"golang.org/x/net/html"
-	"golang.org/x/net/html/charset"
 
 	"mirnode/internal/base/lazyregexp"
 )
@@ -52,17 +50,13 @@ func NamesWall(address string) bool { return wallWords.MatchString(address) }
 // ParsePage reads the page that was found at an address. It leaves out the pictures that surround
 // the article, such as logos, advertisements and the teasers of other articles. contentType is the
 // header's value, which may name the encoding, and fetched is when the site sent the page. The error
-// says why the page cannot be parsed.
+// says why the page cannot be parsed. A page that declares no encoding is read as UTF-8, and its texts
+// have U+FFFD in place of any invalid bytes.
 func ParsePage(content []byte, contentType string, at *url.URL, fetched time.Time) (*Page, error) {
 	if len(bytes.TrimSpace(content)) == 0 {
 		return nil, errors.New("the page is empty")
 	}
-	var decoded io.Reader = bytes.NewReader(content)
-	if !utf8.Valid(content) {
-		encoding, _, _ := charset.DetermineEncoding(content, contentType)
-		decoded = encoding.NewDecoder().Reader(decoded)
-	}
-	d, err := parseDocument(decoded, at)
+	d, err := parseDocument(decodePage(content, contentType), at, at)
 	if err != nil {
 		return nil, fmt.Errorf("the page cannot be parsed: %w", err)
 	}
@@ -87,13 +81,13 @@ type document struct {
 	frame    *html.Node // the <article> around the body, or else the body
 }
 
-func parseDocument(content io.Reader, at *url.URL) (*document, error) {
+func parseDocument(content io.Reader, at, base *url.URL) (*document, error) {
 	// Without scripts, the parser also reads the pictures that a page loads lazily.
 	root, err := html.ParseWithOptions(content, html.ParseOptionEnableScripting(false))
 	if err != nil {
 		return nil, err
 	}
-	d := &document{page: at, base: at, root: root, body: root, frame: root, extents: map[*html.Node]*extent{}}
+	d := &document{page: at, base: base, root: root, body: root, frame: root, extents: map[*html.Node]*extent{}}
 	d.readDeclarations()
 	d.measure(root, 0)
 	return d, nil

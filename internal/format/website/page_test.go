@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf8"
 
 	"mirnode/internal/format/website"
 )
@@ -136,11 +137,46 @@ func TestWhatIsNoArticle(t *testing.T) {
 	}
 }
 
+func TestNoEncodingOfAPageIsGuessed(t *testing.T) {
+	const latin1 = `<meta charset="iso-8859-1">`
+	padding := "<!--" + strings.Repeat("x", 1024) + "-->"
+	for _, c := range []struct{ contentType, head, headline, want string }{
+		{"text/html", latin1, "Caf\xe9", "Café"},
+		{"text/html; charset=windows-1252", "", "Caf\xe9", "Café"},
+		{"text/html", latin1, "Café", "Café"},
+		{"text/html", "", "Caf\xe9", "Caf\uFFFD"},
+		{"text/html", padding + latin1, "Caf\xe9", "Caf\uFFFD"},
+		{"text/html", "<title>Café</title>" + padding, "Caf\xe9", "Caf\uFFFD"},
+		{"text/html", padding + "<title>Caf\xc3</title>", "Café", "Café"},
+	} {
+		content := c.head + "<article><h1>" + c.headline + "</h1>" + prose
+		page, err := website.ParsePage([]byte(content), c.contentType, address(t, "https://n.test/a"), now)
+		if err != nil || page.Headline != c.want {
+			t.Errorf("ParsePage(%q, %q) = %+v, %v, want the headline %q", content, c.contentType, page, err, c.want)
+		}
+	}
+}
+
 func FuzzPagesAndLists(f *testing.F) {
 	f.Add(article(`<figure><a href="/a.jpg"><picture><source srcset="/b.webp 2x"><img src="/b.jpg"></picture></a><cite>Wire</cite></figure>`))
 	f.Add(`<feed><entry><link href="/a"/><content type="xhtml"><p><img src="a.png"/>© Wire</p></content></entry></feed>`)
+	f.Add("<rss xml:base='/b/'><item xml:base='c/'><link>a</link><title>Caf\xc3\v</title></item></rss><script>i<n</script>")
+	f.Add("<?xml version='1.0' encoding='windows-1251'?><urlset><url><loc>/\xcc\xe8\xf0</loc></url></urlset>")
+	f.Add("<meta charset='shift_jis'><h1>\x8d\x60</h1>" + prose)
 	f.Fuzz(func(t *testing.T, content string) {
-		website.ParsePage([]byte(content), "", address(t, "https://n.test/a"), now)
-		website.ParseList([]byte(content), address(t, "https://n.test/a"))
+		at := address(t, "https://n.test/a")
+		page, err := website.ParsePage([]byte(content), "", at, now)
+		if err == nil && !utf8.ValidString(page.Headline) {
+			t.Errorf("the page %q has the headline %q, want valid UTF-8", content, page.Headline)
+		}
+		list, err := website.ParseList([]byte(content), at)
+		if err != nil {
+			return
+		}
+		for _, entry := range list.Pages {
+			if !utf8.ValidString(entry.Headline) || !strings.HasPrefix(entry.URL, "http") {
+				t.Errorf("the list %q has the entry %+v, want valid UTF-8 and an absolute address", content, entry)
+			}
+		}
 	})
 }

@@ -52,12 +52,23 @@ func TestLists(t *testing.T) {
 		"RSS 1.0":     {`<rdf:RDF><channel><link>/</link></channel><item><link>/a</link></item></rdf:RDF>`, "/a ;"},
 		"Atom": {`<feed><entry><link rel="enclosure" type="image/png" href="/1.png"/><link href="/a"/>
 			<content type="xhtml"><div><img src="2.png"/></div></content></entry></feed>`, "/a /1.png /2.png;"},
-		"text":                    {"https://n.test/a\r\n\r\nhttps://n.test/b\r\n", "/a ;/b ;"},
-		"a mark and a blank line": {"\xef\xbb\xbf\n<?xml version=\"1.0\"?>" + plain, "/caf%C3%A9 ;"},
-		"UTF-16":                  {utf16, "/caf%C3%A9 ;"},
-		"Latin-1":                 {`<?xml version="1.0" encoding="ISO-8859-1"?>` + strings.Replace(plain, "é", "\xe9", 1), "/caf%C3%A9 ;"},
-		"a wrong declaration":     {`<?xml version="1.0" encoding="ISO-8859-1"?>` + plain, "/caf%C3%A9 ;"},
-		"other schemes":           {`<urlset><url><loc>file:///photo.jpg</loc></url></urlset>`, ""},
+		"text":                           {"https://n.test/a\r\n\r\nhttps://n.test/b\r\n", "/a ;/b ;"},
+		"a mark and a blank line":        {"\xef\xbb\xbf\n<?xml version=\"1.0\"?>" + plain, "/caf%C3%A9 ;"},
+		"UTF-16":                         {utf16, "/caf%C3%A9 ;"},
+		"Latin-1":                        {`<?xml version="1.0" encoding="ISO-8859-1"?>` + strings.Replace(plain, "é", "\xe9", 1), "/caf%C3%A9 ;"},
+		"a wrong declaration":            {`<?xml version="1.0" encoding="ISO-8859-1"?>` + plain, "/caf%C3%A9 ;"},
+		"control characters":             {"\v<urlset><url>\x00<loc>/a\b\uffff</loc></url></urlset>", "/a ;"},
+		"a control character in Latin-1": {"\v<?xml version='1.0' encoding='latin1'?><urlset><url><loc>/caf\xe9\v</loc></url></urlset>", "/caf%C3%A9 ;"},
+		"a script after the end":         {plain + "<script>for (i=0; i<n; i++) {}</script>", "/caf%C3%A9 ;"},
+		"damage after the end":           {plain + "</p><url><loc>/b</loc></url>", "/caf%C3%A9 ;"},
+		"an empty root":                  {`<urlset xmlns="s"/><`, ""},
+		"nested bases": {`<feed xml:base="/2026/"><author xml:base="/people/"/><entry><link href="a/"/><link rel="enclosure" href="1.png"/></entry>
+			<entry xml:base="may/"><link xml:base="1/" href="b"/><content xml:base="/files/" type="html">&lt;img src="2.png"></content></entry>
+			<entry><link href="https://n.test/c"/></entry></feed>`, "/2026/a/ /2026/1.png;/2026/may/1/b /files/2.png;/c ;"},
+		"a channel's base": {`<rss><channel xml:base="/news/"><item><guid>a</guid></item></channel></rss>`, "/news/a ;"},
+		"no base":          {`<rss><item><link>/a/</link><enclosure url="1.png"/></item></rss>`, "/a/ /a/1.png;"},
+		"an endless base":  {`<urlset xml:base="` + strings.Repeat("/a", 2000) + `"><url><loc>b</loc></url></urlset>`, "/b ;"},
+		"other schemes":    {`<urlset><url><loc>file:///photo.jpg</loc></url></urlset>`, ""},
 	} {
 		list, err := website.ParseList([]byte(c.document), address(t, "https://n.test/list.xml"))
 		if err != nil {
@@ -92,20 +103,45 @@ func TestWhatIsNoList(t *testing.T) {
 func TestADamagedListIsRefusedWithTheCause(t *testing.T) {
 	feed := func(title string) string { return "<rss>\n<item><title>" + title + "</title></item></rss>" }
 	for document, want := range map[string]string{
-		feed("Caf\xe9"): "line 2: invalid UTF-8",
-		feed("a\b"):     "line 2: illegal character code U+0008",
+		feed("a</p>"): "line 2: unexpected end element </p>",
+		"<rss>" + strings.Repeat("<a>", website.MaxElements): "nested more than",
 		feed("a&#x1F;"): "line 2: illegal character code U+001F",
 		feed("a < b"):   "line 2: expected element name after <",
-		`<?xml version="1.0" encoding="UTF-8"?>` + feed("Caf\xe9"):               "line 2: invalid UTF-8",
-		`<?xml version="1.0" encoding="utf8"?>` + feed("Caf\xe9"):                "line 2: invalid UTF-8",
 		`<?xml version="1.0" encoding="unknown"?>` + feed("Caf\xe9"):             `unsupported charset: "unknown"`,
 		"<br />\n<b>Warning</b>:  Undefined in <b>a.php</b><br />\n" + feed("a"): "a warning from PHP",
-		"https://n.test/caf\xe9\n":                                               "not in UTF-8",
 	} {
 		_, err := website.ParseList([]byte(document), address(t, "https://n.test/"))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("ParseList(%q) = %v, want an error with %q", document, err, want)
 		}
+	}
+}
+
+func TestNoEncodingOfAListIsGuessed(t *testing.T) {
+	for _, c := range []struct {
+		encoding, title, want string
+		hasStrayBytes         bool
+	}{
+		{"", "Caf\xe9", "Caf\uFFFD", true},
+		{"UTF-8", "Caf\xc3", "Caf\uFFFD", true},
+		{"utf8", "Caf\xe9", "Caf\uFFFD", true},
+		{"", "Ca\vfé", "Café", false},
+		{"unknown", "Café", "Café", false},
+		{"windows-1252", "Caf\xe9", "Café", false},
+		{"ISO-2022-JP", "\x1b$B9A\x1b(B", "港", false},
+	} {
+		feed := "<rss><item><link>/a</link><title>" + c.title + "</title></item></rss>"
+		if c.encoding != "" {
+			feed = `<?xml version="1.0" encoding="` + c.encoding + `"?>` + feed
+		}
+		list, err := website.ParseList([]byte(feed), address(t, "https://n.test/"))
+		if err != nil || list.Pages[0].Headline != c.want || list.HasStrayBytes != c.hasStrayBytes {
+			t.Errorf("ParseList(%q) = %+v, %v, want the headline %q and HasStrayBytes %t", feed, list, err, c.want, c.hasStrayBytes)
+		}
+	}
+	list, err := website.ParseList([]byte("https://n.test/caf\xe9\nhttps://n.test/b\n"), address(t, "https://n.test/"))
+	if err != nil || len(list.Pages) != 2 || !list.HasStrayBytes {
+		t.Errorf("a sitemap in plain text with a stray byte gives %+v, %v, want two pages and HasStrayBytes", list, err)
 	}
 }
 
