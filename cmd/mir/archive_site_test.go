@@ -173,6 +173,8 @@ func testTokensInAFeed(t *testing.T, n *newsroom) {
 		{"/read?id=6&key=secret", "/", ""},
 		{"/g?key=secret&utm_source=rss", "/g?key=secret&utm_source=rss", ""}, // the page repeats the request
 		{"/h?key=secret", "#", ""},
+		{"/s/secret/i", "/i", "/i"},
+		{"/s/secret/?p=10", "/?p=10", "/?p=10"},
 	}
 	feed := "<rss><channel>"
 	for i, a := range articles {
@@ -186,7 +188,7 @@ func testTokensInAFeed(t *testing.T, n *newsroom) {
 	}
 	n.publish("/feed?key=secret", feed+"</channel></rss>")
 	n.serve(n)
-	n.run(0, signFeed, "(signed: 8)")
+	n.run(0, signFeed, "(signed: 10)")
 	for i, a := range articles {
 		want := "Published on 1 May 2020 in “The harbour reopens”."
 		if a.link != "" {
@@ -197,12 +199,54 @@ func testTokensInAFeed(t *testing.T, n *newsroom) {
 		}
 	}
 
-	// A sitemap's addresses are public, and another link is no reason to sign a picture again.
-	n.publishPhotos(480, "/new.jpg")
-	n.publish("/sitemap.xml", sitemapOf("/read?id=5"),
+	// A sitemap's address is public unless the page names another. A new link is no reason to sign a
+	// picture again.
+	n.publishPhotos(480, "/new.jpg", "/members.jpg")
+	n.publish("/sitemap.xml", sitemapOf("/read?id=5", "/k?token=secret"),
+		"/k?token=secret", `<link rel="canonical" href="/k">`+story(`<img src="/members.jpg">`),
 		"/read?id=5", story(`<time>1 May 2020</time><img src="/4.jpg?key=secret"><img src="/new.jpg">`))
-	n.run(0, signSite+"--add-dates", "(signed: 1, already signed: 1)")
-	n.wantLinks(map[string]string{photo(480, 120, ""): "/read?id=5"})
+	n.run(0, signSite+"--add-dates", "(signed: 2, already signed: 1)")
+	n.wantLinks(map[string]string{photo(480, 120, ""): "/read?id=5", photo(481, 120, ""): "/k"})
+}
+
+// testGarbledTexts signs a site in Latin-1 that does not declare its encoding.
+func testGarbledTexts(t *testing.T, n *newsroom) {
+	const signFeed = "mir assert https://$DOMAIN/feed --type ISSUED_BY --delay 0s "
+	page := func(headline, body string) string {
+		return `<!doctype html><article><h1>` + headline + `</h1><time>1 May 2020</time>` + body + `</article>`
+	}
+	n.publishPhotos(700, "/a.jpg", "/b.jpg", "/c.jpg", "/credit.jpg", "/crop.jpg", "/caption.jpg")
+	n.publish("/feed", "<rss><item><link>/a</link><title>Caf\xe9</title></item>"+
+		"<item><link>/b</link><title>The\v quay</title></item>"+
+		"<item><link>/caf\xe9</link></item><item><link>/d</link></item></rss><script>i<n</script>",
+		"/a", "<link rel=canonical href='/\xe0'>"+page("Caf\xe9", `<img src="/a.jpg">`),
+		"/b", page("Caf\xe9", `<img src="/b.jpg">`),
+		"/caf%EF%BF%BD", page("The pier", `<img src="/c.jpg">`),
+		"/d", `<meta property="og:image" content="/crop.jpg">`+page("The lock",
+			captioned("/credit.jpg", "Photo: Ag\xeancia")+captioned("/caption.jpg", "It was sent by Ag\xeancia last night.")))
+	n.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, ".jpg") {
+			w.Header().Set("Content-Type", "text/html")
+		}
+		n.ServeHTTP(w, r)
+	}))
+	n.run(0, signFeed+"--dry-run", "(would sign: 6)")
+	n.run(0, signFeed+"--dry-run --exclude-credit Wire", "(would sign: 4, held back: 2)")
+	n.run(0, signFeed+"--exclude-credit Agência", "(signed: 3, held back: 3)", "must declare that encoding",
+		"/credit.jpg has a credit or a caption with unreadable characters")
+	for scene, want := range map[int]string{
+		700: "Published on 1 May 2020. https://" + n.domain + "/a",
+		701: "Published on 1 May 2020 in “The quay”. https://" + n.domain + "/b",
+		702: "Published on 1 May 2020 in “The pier”.",
+	} {
+		if got := n.claim(photo(scene, 120, "")).Signed.Context; got != want {
+			t.Errorf("picture %d has the context %q, want %q", scene, got, want)
+		}
+	}
+	n.run(1, signFeed, "/credit.jpg "+heldByRule)
+
+	n.write("in/roman.jpg", photo(706, 120, "Ag\u0090ncia"), "in/own.jpg", photo(707, 120, "Zoë"))
+	n.run(0, "mir assert in --type ISSUED_BY --exclude-credit Agência --dry-run", "(would sign: 1, held back: 1)")
 }
 
 func testSharedFolder(_ *testing.T, n *newsroom) {

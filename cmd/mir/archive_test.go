@@ -45,7 +45,7 @@ func TestArchives(t *testing.T) {
 		{"many", testManyNamedFiles}, {"meanwhile", testEditDuringARun}, {"overlap", testOverlappingSources},
 		{"overlapasks", testOverlapAsks}, {"renamed", testRenamedExclusion}, {"lookups", testManyLookups},
 		{"finished", testFinishedDrafts},
-		{"tokens", testTokensInAFeed},
+		{"tokens", testTokensInAFeed}, {"garbled", testGarbledTexts},
 		{"uncoded", testFilesWithoutCodes},
 		{"words", testWordsThatCannotBeMeant}, {"honest", testHonestJobs}, {"makers", testRunsOfOthers},
 		{"released", testFilesOfTheRelease},

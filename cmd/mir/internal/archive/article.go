@@ -16,7 +16,7 @@ import (
 // Article is the page on which a file was published. It is the zero value for a file in a folder.
 type Article struct {
 	URL string `json:"url"` // it tells articles apart, and may contain a subscriber's token
-	// Public is an address for the article that is known to be public although URL has a query.
+	// Public is an address for the article that is known to be public, or "".
 	Public    string `json:"public,omitzero"`
 	Headline  string `json:"headline,omitzero"`
 	Published string `json:"published,omitzero"` // as in 2013-03-14, or "" if it is not known
@@ -24,10 +24,22 @@ type Article struct {
 
 // Link returns the address that a statement may publish, or "" if there is none.
 func (a Article) Link() string {
-	if strings.Contains(a.URL, "?") {
-		return a.Public
+	link := a.Public
+	if link == "" && !strings.Contains(a.URL, "?") {
+		link = a.URL
 	}
-	return a.URL
+	if isGarbledAddress(link) {
+		return ""
+	}
+	return link
+}
+
+// isGarbled reports whether a text has a replacement character or a byte that is not valid UTF-8.
+func isGarbled(text string) bool { return strings.ContainsRune(text, utf8.RuneError) }
+
+// isGarbledAddress reports whether an address has a replacement character, which may be escaped.
+func isGarbledAddress(address string) bool {
+	return isGarbled(address) || strings.Contains(strings.ToUpper(address), "%EF%BF%BD")
 }
 
 // Dated returns a context that begins with the day and the headline of the article, in plain words
@@ -35,8 +47,8 @@ func (a Article) Link() string {
 //
 //	Published on 14 March 2013 in “The harbour reopens”. https://news.example/harbour
 //
-// The headline is shortened if it has to be. The context stays as it is if the day is not known, or
-// if the context has one already or has no room for it.
+// The headline is shortened if it has to be, and is left out if it is garbled. The context stays as
+// it is if the day is not known, or if the context has one already or has no room for it.
 func (a Article) Dated(context string) string {
 	const leastRoom, mostLetters = 20, 160 // for a headline
 	day, err := time.Parse(time.DateOnly, a.Published)
@@ -51,7 +63,7 @@ func (a Article) Dated(context string) string {
 	isUnsignable := func(r rune) bool { return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) }
 	headline := []rune(strings.Join(strings.FieldsFunc(a.Headline, isUnsignable), ""))
 	room = min(room-utf8.RuneCountInString(" in “”"), mostLetters)
-	if len(headline) > 0 && room >= leastRoom {
+	if len(headline) > 0 && room >= leastRoom && !isGarbled(a.Headline) {
 		if len(headline) > room {
 			headline = append(headline[:room-1], '…')
 		}

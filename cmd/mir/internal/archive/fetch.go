@@ -58,9 +58,9 @@ func fetchDocument[T any](
 ) (content T, changed bool, _ error) {
 	// A feed and a sitemap give the same page different versions. The first word changes when more
 	// is read.
-	form := "list4 "
+	form := "list5 "
 	if _, isPage := any(content).(shownPage); isPage {
-		form = "document3 "
+		form = "document4 "
 	}
 	key := form + s.start + " " + of.URL
 	cached, header := s.cache.get(key), http.Header{"Accept-Encoding": {"gzip"}}

@@ -127,6 +127,9 @@ func (r *run) choose(f *file) {
 		r.settle(f, unselected, "is as small as an icon")
 	case refusal != "":
 		r.settle(f, unselected, refusal)
+	case r.doubts(f.picture):
+		r.settle(f, heldBack, "has a credit or a caption with unreadable characters, which --exclude-credit cannot check; "+
+			"correct that text or its encoding, or sign the file alone without that option")
 	case r.awaits(f.picture):
 		r.settle(f, leftOut, "has to wait for another size of its picture, which may have the credit")
 	}

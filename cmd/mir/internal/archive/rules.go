@@ -35,7 +35,7 @@ type rule struct {
 
 func (r *rule) forbids(c *candidate) bool {
 	byPath := r.excludes(c.paths...) || (len(c.paths) > 0 && !c.isPage && !r.choosesPath(c.paths...))
-	byCredit := c.picture != nil && (r.refusal(c.picture) != "" || r.awaits(c.picture))
+	byCredit := c.picture != nil && (r.refusal(c.picture) != "" || r.doubts(c.picture) || r.awaits(c.picture))
 	return byPath || byCredit || (c.hasCodes && r.option == "--no-content-code")
 }
 

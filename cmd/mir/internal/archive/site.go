@@ -126,6 +126,10 @@ func (s *site) readList(ctx context.Context, of website.Entry, depth int) error 
 	case depth == maxDepth && len(list.Sitemaps) > 0:
 		return s.passOver(ctx, of.URL, fmt.Errorf("sitemaps are nested more than %d deep", maxDepth))
 	}
+	if list.HasStrayBytes && s.report.shows != silent {
+		cli.Note(s.cmd, "warning: %s has bytes that are not valid UTF-8, so headlines and links with such bytes are not signed. "+
+			"If it uses another encoding, it must declare that encoding in its XML declaration.", of.URL)
+	}
 	s.report.total.Add(int64(len(list.Pages)))
 	for _, page := range list.Pages {
 		if err := s.readPage(ctx, page); err != nil {
@@ -228,7 +232,10 @@ func (s *site) readPage(ctx context.Context, listed website.Entry) error {
 		return nil
 	}
 	dropTracking(address)
-	article := &Article{URL: address.String(), Headline: cmp.Or(page.Headline, listed.Headline)}
+	article := &Article{URL: address.String(), Headline: page.Headline}
+	if page.Headline == "" || isGarbled(page.Headline) {
+		article.Headline = listed.Headline
+	}
 	article.Public = s.publicAddress(address, listed, page.Canonical)
 	article.Published = page.PublishedWith(&listed, time.Now())
 	s.note(article, website.Merge(page.Pictures, listed.Pictures), changed)
@@ -318,21 +325,23 @@ func (s *site) excludesCredits() bool {
 // postNumber matches the query of WordPress's plain permalinks.
 var postNumber = lazyregexp.New(`^p=[0-9]+$`)
 
-// publicAddress returns an article's address with a query that is known to be public, or "". The
-// links in a feed for subscribers often contain a token.
+// publicAddress returns an address of an article that is known to be public, or "". It prefers the
+// page's canonical address, because the links in a list for subscribers often contain a token.
 func (s *site) publicAddress(address *url.URL, listed website.Entry, canonical string) string {
-	if listed.InSitemap || postNumber.MatchString(address.RawQuery) {
+	hasPublicQuery := listed.InSitemap || postNumber.MatchString(address.RawQuery)
+	original, err := s.browser.permit(canonical)
+	// Some sites name their front page in every article.
+	if err == nil && original.RequestURI() != "/" && !isGarbledAddress(canonical) {
+		dropTracking(original)
+		mayRepeatRequest := original.RawQuery != "" && original.RawQuery == address.RawQuery
+		if hasPublicQuery || !mayRepeatRequest {
+			return original.String()
+		}
+	}
+	if hasPublicQuery {
 		return address.String()
 	}
-	original, err := s.browser.permit(canonical)
-	if err != nil || original.RequestURI() == "/" { // some sites name their front page in every article
-		return ""
-	}
-	dropTracking(original)
-	if original.RawQuery != "" && original.RawQuery == address.RawQuery {
-		return "" // the page may only have repeated the request
-	}
-	return original.String()
+	return ""
 }
 
 // dropTracking removes the parameters by which a feed counts its readers.

@@ -46,6 +46,20 @@ func (c *credits) credit(name string) bool {
 	return strings.Contains(fold(strings.Join(c.fields, "|")), fold(name)) || hasWords(c.lines, name)
 }
 
+// mayHide reports whether a name may be in a text that cannot be read. Captions are long and often
+// cut short, so they count only for a name beyond ASCII, which a wrong encoding would garble.
+func (c *credits) mayHide(name string) bool {
+	isASCII := utf8.RuneCountInString(name) == len(name)
+	return slices.ContainsFunc(c.named(), isMisread) || (!isASCII && slices.ContainsFunc(c.captions, isMisread))
+}
+
+// isMisread reports whether a credit is garbled, or has a control character beyond ASCII. Metadata
+// that declares no encoding is read as Latin-1, which turns many letters of Mac Roman into those.
+func isMisread(credit string) bool {
+	isHighControl := func(r rune) bool { return r > unicode.MaxASCII && unicode.IsControl(r) }
+	return isGarbled(credit) || strings.ContainsFunc(credit, isHighControl)
+}
+
 // fold removes the differences in case, spacing and encoding, and between full-width and ordinary letters.
 func fold(text string) string {
 	return strings.ToLower(norm.NFC.String(strings.Join(strings.Fields(width.Fold.String(text)), " ")))
@@ -147,6 +161,15 @@ func (s *Selection) refusal(p *picture) string {
 // awaits reports whether a picture has to wait for a missing size, which may have an excluded credit.
 func (s *Selection) awaits(p *picture) bool {
 	return p.incomplete && len(s.excludeCredit) > 0 && len(p.named()) == 0
+}
+
+// doubts reports whether an excluded name may be in a garbled credit of a picture, or of the picture
+// of which it may be a preview.
+func (s *Selection) doubts(p *picture) bool {
+	isPreview := p.cropOf != nil && p.mayShow(p.cropOf)
+	return slices.ContainsFunc(s.excludeCredit, func(excluded pattern) bool {
+		return p.mayHide(excluded.given) || (isPreview && p.cropOf.mayHide(excluded.given))
+	})
 }
 
 // matchCredits returns one of the options that match, or "", and notes all that do.
