@@ -13,6 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/base/recent"
 	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
 )
@@ -37,8 +38,8 @@ type Ends struct {
 
 	cmd     *cobra.Command
 	mu      sync.Mutex
-	answers *simplelru.LRU[string, *keysAnswer] // guarded by mu; by domain
-	silence *keysAnswer                         // guarded by mu; the last request that got no answer, or nil
+	answers recent.Unlocked[string, *keysAnswer] // guarded by mu; by domain
+	silence *keysAnswer                          // guarded by mu; the last request that got no answer, or nil
 }
 
 type keysAnswer struct {
