@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
@@ -28,6 +31,8 @@ const (
 	probeConnections = 4
 	// crowdedTarget bounds their p99, as a multiple of that without the crowd.
 	crowdedTarget = 2
+	// linkToCopyTarget is below noSlowerTarget, because that page also checks what other issuers say.
+	linkToCopyTarget = 0.8
 )
 
 // compareReaders has a lone node of each build serve the readers of denials. This build then also gets a crowd.
@@ -44,8 +49,15 @@ func (w *suite) compareReaders(ctx context.Context, first, claims []*protocol.Cl
 			return nil, fmt.Errorf("denying files at %s: %w", b.name, err)
 		}
 		sides[i] = contenderOf(nodes[i].State().Nodes[0], b.name)
+		if sides[i].issuer, err = denierOf(ctx, nodes[i].State().Nodes[0]); err != nil {
+			return nil, fmt.Errorf("finding a denial at %s: %w", b.name, err)
+		}
 	}
 	all, err := compareRows(ctx, sides, sharedLink(w.Requests, files))
+	if err != nil {
+		return nil, err
+	}
+	ofCopy, err := contest{sides[0], sides[1], buildRounds}.run(ctx, linkToCopy(w.Requests))
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +65,7 @@ func (w *suite) compareReaders(ctx context.Context, first, claims []*protocol.Cl
 		return nil, err
 	}
 	crowded, err := besidePreviews(ctx, sides[0], documents(claims), files, files+w.Issuers)
-	return append(all, crowded...), err
+	return slices.Concat(all, ofCopy, crowded), err
 }
 
 // deny has another newsroom with a verified domain deny each of the files [from, to), so that all previews differ.
@@ -77,6 +89,22 @@ func deny(ctx context.Context, c *cluster.Cluster, from, to int) error {
 		})
 	}
 	return group.Wait()
+}
+
+// denierOf returns the issuer that has denied the first file, with only that assertion.
+func denierOf(ctx context.Context, node cluster.Node) (*remoteIssuer, error) {
+	reader, err := client.New(node.URL, client.Options{Patience: client.NoRetries})
+	if err != nil {
+		return nil, err
+	}
+	found, err := reader.LookUpFiltered(ctx, fmt.Sprintf("%x", artifact(firstDenied)), client.Filter{}, "")
+	if err != nil {
+		return nil, err
+	}
+	if len(found.Assertions) == 0 {
+		return nil, errors.New("the node has no statement about the file")
+	}
+	return &remoteIssuer{assertions: []string{found.Assertions[0].ID}}, nil
 }
 
 // browsing builds a browser's request.
@@ -104,6 +132,17 @@ func sharedLink(requests, files int) []work {
 		{name: "its QR code", count: max(requests/10, 1), do: again(browsing(deniedLink(0) + "/qr.svg"))},
 		{name: "its preview", count: max(requests/20, 1), do: again(previewOfDenied(0))},
 		{name: "the front page", count: max(requests/4, 1), do: again(browsing("/"))},
+	}
+}
+
+// linkToCopy returns the row for the readers of a link to a copy of the first denied file.
+func linkToCopy(requests int) work {
+	return work{
+		name: "a whole node: the page of a link to a copy", count: max(requests/4, 1), target: linkToCopyTarget,
+		do: asIssuer("", func(denier *remoteIssuer, _ int) []byte {
+			statement := strings.TrimPrefix(denier.assertions[0], "assertion_")
+			return browsing(fmt.Sprintf("/a/%x?like=%s-copy", artifact(-1), statement))
+		}),
 	}
 }
 
