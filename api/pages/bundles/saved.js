@@ -2611,7 +2611,7 @@ function speakerOf({ domain = "", unconfirmed }) {
   if (!domain) return { key: "speaker.none", domain };
   return { key: unconfirmed ? "speaker.unanchored" : "speaker.domain", domain };
 }
-function assertionSteps(a) {
+function assertionSteps(a, question) {
   const { name, home, domain } = a.issuer, { status } = a.present;
   const steps = element(
     "ul",
@@ -2637,7 +2637,9 @@ function assertionSteps(a) {
   const ended = endedAt ? say("js.ended") : [];
   const speaker = new DocumentFragment();
   speaker.append(...say(signer.key, signer.domain, home));
-  return [element("p", "says", ...ended, ...capitalised(say(`says.${a.type}`, speaker))), steps];
+  const sentence = element("span", "", ...ended, ...capitalised(say(`says.${a.type}`, speaker)));
+  const isOfSimilar = /^[0-9a-f]{64}\?.*\blike=/.test(question) && !question.startsWith(a.artifactHash);
+  return [element("p", "says", ...isOfSimilar ? say("js.step.similar", sentence) : sentence.childNodes), steps];
 }
 function capitalised(parts) {
   const sentence = element("span", "", ...parts);
@@ -2654,7 +2656,7 @@ async function showSteps(box, verify, limits) {
   show("running");
   try {
     const verified = await verify(), { claim } = verified;
-    const parts = verified.assertions.flatMap(assertionSteps);
+    const parts = verified.assertions.flatMap((a) => assertionSteps(a, verified.question));
     if (claim) {
       const signed = step("done", "claim", claim.domain, claim.type, claim.subject, claim.timestamp);
       const ended = claim.keyEnded && !claim.logged?.keyEnded ? [step("open", "ended")] : [];

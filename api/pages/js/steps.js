@@ -33,8 +33,8 @@ function speakerOf({ domain = "", unconfirmed }) {
   return { key: unconfirmed ? "speaker.unanchored" : "speaker.domain", domain };
 }
 
-/** @param {Verified["assertions"][0]} a */
-function assertionSteps(a) {
+/** @param {Verified["assertions"][0]} a @param {string} question of the proof, which may be about a copy */
+function assertionSteps(a, question) {
   const { name, home, domain } = a.issuer, { status } = a.present;
   const steps = element("ul", "steps",
     step("done", "signature", a.key.algorithm, a.artifactHash),
@@ -57,7 +57,9 @@ function assertionSteps(a) {
   const ended = endedAt ? say("js.ended") : [];
   const speaker = new DocumentFragment();
   speaker.append(...say(signer.key, signer.domain, home));
-  return [element("p", "says", ...ended, ...capitalised(say(`says.${a.type}`, speaker))), steps];
+  const sentence = element("span", "", ...ended, ...capitalised(say(`says.${a.type}`, speaker)));
+  const isOfSimilar = /^[0-9a-f]{64}\?.*\blike=/.test(question) && !question.startsWith(a.artifactHash);
+  return [element("p", "says", ...(isOfSimilar ? say("js.step.similar", sentence) : sentence.childNodes)), steps];
 }
 
 /** Gives a sentence a capital letter if it begins with our own words. @param {(Node | string)[]} parts */
@@ -82,7 +84,7 @@ export async function showSteps(box, verify, limits) {
   show("running");
   try {
     const verified = await verify(), { claim } = verified;
-    const parts = verified.assertions.flatMap(assertionSteps);
+    const parts = verified.assertions.flatMap((a) => assertionSteps(a, verified.question));
     if (claim) {
       const signed = step("done", "claim", claim.domain, claim.type, claim.subject, claim.timestamp);
       const ended = claim.keyEnded && !claim.logged?.keyEnded ? [step("open", "ended")] : [];

@@ -59,7 +59,7 @@ test("a node that leaves something out is caught by the command and in the brows
 
   const before = await awaitProof(fake, /PROVED: nothing is on record/);
   await both(/^exit 1: .* PROVED: nothing is on record/);
-  await verifyAt(otherNode, "The signed index has no statement about this file as of");
+  await verifyAt(otherNode, "The signed index has no statement about this exact file as of");
   await look(page, "proved-nothing");
 
   const denial = news("assert", fake.path, "--type", "NOT_ISSUED_BY");
