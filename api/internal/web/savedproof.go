@@ -11,6 +11,8 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/language"
+	"mirnode/internal/format/sharelink"
+	"mirnode/internal/reading/words"
 	"mirnode/internal/serving/rules/savedproof"
 )
 
@@ -43,6 +45,9 @@ func (a *API) proofPage(c *gin.Context, s *shared) (pages.Saved, error) {
 		s.Name = unnamedMirror
 		s.show(s.answer)
 	}
+	if s.FromLink != "" && sharelink.IsFromFile(c.Request.URL.Query()) {
+		s.FromLink = words.Text("saved.compared")
+	}
 	var data *proof.Saved
 	var proved []string
 	var err error
@@ -67,11 +72,14 @@ func (s *shared) nothingToProve() error {
 	return refusal.New(refusal.NotFound, hint, "no proof can be saved. %s", s.Headline.String())
 }
 
-// assertionIDs returns the assertion that the link names, or else all that its page shows. Those with a
-// sentence come first, because a proof has limited room.
+// assertionIDs returns only the assertion if the link has nothing but its ID, and otherwise all that the page
+// shows. The named one and those with a sentence come first, because a proof has limited room.
 func (s *shared) assertionIDs() (ids []string) {
 	if q := s.answer.Question; q.IsOfAssertion() {
-		return []string{q.ID}
+		ids = []string{q.ID}
+		if q.Query() == "" {
+			return ids
+		}
 	}
 	add := func(id string) {
 		if !slices.Contains(ids, id) {

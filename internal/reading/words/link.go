@@ -3,6 +3,7 @@ package words
 import (
 	"slices"
 
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/reading/position"
 )
 
@@ -13,6 +14,16 @@ func (r *Reading) Query() string {
 		return ""
 	}
 	return r.from.Question().Query()
+}
+
+// ProofPath returns the path of the proof of this reading, given the ID of its file, statement or claim.
+func (r *Reading) ProofPath(id string) string {
+	var q sharelink.Question
+	if r.from.Answer != nil {
+		q = r.from.Question()
+	}
+	q.ID = id
+	return q.ProofPath(r.FromLink == "")
 }
 
 // OfCopy reports whether any of the reading's sentences is about a similar file.

@@ -69,6 +69,6 @@ func currentProof(cmd *cobra.Command, id string) (*proof.Saved, error) {
 	if err != nil {
 		return nil, err
 	}
-	saved, _, err := askProof(node, sharelink.Question{ID: id})
+	saved, _, err := askProof(node, sharelink.Question{ID: id}, false)
 	return saved, err
 }

@@ -61,7 +61,7 @@ func saveProof(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	_, page, err := askProof(node, question)
+	_, page, err := askProof(node, question, about.link.ID == "")
 	if err != nil {
 		cli.WarnIfRefused(cmd, node, err)
 		return err
@@ -103,9 +103,10 @@ func questionToProve(cmd *cobra.Command, node *cli.Client, about *artifact) (sha
 	return found.answer().Question(), nil
 }
 
-// askProof gets the proof that answers a question, and its page.
-func askProof(node *cli.Client, q sharelink.Question) (saved *proof.Saved, page []byte, _ error) {
-	answer, err := node.Ask(http.MethodGet, "/proof/"+q.String(), "", nil)
+// askProof gets the proof that answers a question, and its page. fromFile is that of
+// [sharelink.Question.ProofPath].
+func askProof(node *cli.Client, q sharelink.Question, fromFile bool) (saved *proof.Saved, page []byte, _ error) {
+	answer, err := node.Ask(http.MethodGet, q.ProofPath(fromFile), "", nil)
 	if err != nil {
 		return nil, nil, err
 	}
