@@ -27,6 +27,7 @@ type Lookups interface {
 	AppendSimilar(ctx context.Context, dst []byte, code iscc.Code, f client.Filter, cursor string) ([]byte, error)
 	AppendSimilarBatch(ctx context.Context, dst []byte, codes []iscc.Code, f client.Filter) ([]byte, error)
 	AppendAlike(ctx context.Context, dst []byte, q *iscc.Query, f client.Filter, cursor string) ([]byte, error)
+	AppendSameFile(ctx context.Context, dst []byte, id [32]byte, f client.Filter, cursor string) ([]byte, error)
 	AppendChanges(ctx context.Context, dst []byte, limit int, cursor string) ([]byte, error)
 	IndexedCodes() int
 }

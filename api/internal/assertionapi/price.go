@@ -3,8 +3,8 @@ package assertionapi
 // This file says how many reads a search for copies counts as.
 
 const (
-	// similarRead is how many reads a look-up by content code counts as.
-	similarRead = 10
+	// SimilarRead is how many reads a look-up by content code counts as.
+	SimilarRead = 10
 	// wordsPerRead is how many keypoints or marks of sound count as one further read.
 	wordsPerRead = 8
 	// codesPerRead is the size of an index in which searching for one view takes about as long as a read.

@@ -44,6 +44,7 @@ type Assertions interface {
 	LookupBatch(ctx context.Context, artifacts [][32]byte) (map[string]*client.Lookup, error)
 	Similar(ctx context.Context, code iscc.Code) (*client.Similar, error)
 	Alike(ctx context.Context, q *iscc.Query) (*client.Similar, error)
+	SameFile(ctx context.Context, id [32]byte) (*client.Similar, error)
 	Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error)
 }
 

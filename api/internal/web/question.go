@@ -7,6 +7,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
 	"mirnode/api/pages"
 	"mirnode/client"
@@ -59,6 +60,7 @@ func (a *API) sourceFor(c *gin.Context) *source {
 	s := new(source)
 	s.Node = inquiry.Node{
 		Assertion: a.assertion, Lookup: a.lookup, Coverage: a.Coverage.Now().Summary,
+		SameFile:  func(ctx context.Context, id string) (*client.Similar, error) { return a.sameFile(ctx, c, id) },
 		IsRefusal: func(err error) bool { return wire.RefusalOf(err) != nil },
 		Claim:     func(ctx context.Context, id string) (*inquiry.Claim, error) { return a.claim(ctx, c, id, s) },
 	}
@@ -94,6 +96,18 @@ func (a *API) lookup(ctx context.Context, hash string, filter client.Filter) (*c
 	}
 	artifact, _ := wire.ParseHash(hash) // the question or an assertion has supplied it
 	return a.Assertions.Lookup(ctx, artifact, filter, "")
+}
+
+// sameFile searches by the code of an assertion that has been found, and charges for that search.
+func (a *API) sameFile(ctx context.Context, c *gin.Context, id string) (*client.Similar, error) {
+	hash, err := protocol.ParseAssertionID(id)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.Wire.Charge(c, a.Limit.Read, assertionapi.SimilarRead); err != nil {
+		return nil, err
+	}
+	return a.Assertions.SameFile(ctx, hash)
 }
 
 // claim returns the claim with an ID, and notes in s what its page and its proof need besides.

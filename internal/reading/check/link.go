@@ -25,7 +25,7 @@ func answerLink(
 	ctx context.Context, node gather.Node, link sharelink.Question, exact *client.Lookup,
 ) (*position.Answer, error) {
 	api := remote{node: node, exact: exact}
-	source := inquiry.Node{Assertion: api.assertion, Lookup: api.lookup, IsRefusal: isRefusal}
+	source := inquiry.Node{Assertion: api.assertion, Lookup: api.lookup, SameFile: api.sameFile, IsRefusal: isRefusal}
 	answer, err := source.Answer(ctx, link)
 	if err != nil {
 		return nil, err
@@ -63,6 +63,23 @@ func (r remote) lookup(ctx context.Context, hash string, filter client.Filter) (
 		return nil, err
 	}
 	return lookup, Exact(lookup, hash)
+}
+
+func (r remote) sameFile(ctx context.Context, id string) (*client.Similar, error) {
+	request := client.Request{Path: "/assertions", Query: url.Values{"similar": {id}}}
+	found, err := get[client.Similar](ctx, r.node, request)
+	if isRefusal(err) { // a node that lacks this search can still say what the named issuer says
+		return new(client.Similar), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range found.All() {
+		if err := gather.CheckIDs(m.Assertions...); err != nil {
+			return nil, fmt.Errorf("%w: %w", client.ErrAnswer, err)
+		}
+	}
+	return found, nil
 }
 
 func get[T any](ctx context.Context, node gather.Node, r client.Request) (*T, error) {

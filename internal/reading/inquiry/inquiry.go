@@ -24,6 +24,9 @@ type Node struct {
 	Assertion func(ctx context.Context, id string) (*client.Assertion, error)
 	// Lookup returns the first page of the statements about the file with a hash.
 	Lookup func(ctx context.Context, hash string, filter client.Filter) (*client.Lookup, error)
+	// SameFile returns the statements about an assertion's file whose issuers have signed nearly the same
+	// content code for it as that assertion's issuer.
+	SameFile func(ctx context.Context, id string) (*client.Similar, error)
 	// Claim returns the claim with an ID. It is nil if the node is not asked about claims.
 	Claim func(ctx context.Context, id string) (*Claim, error)
 	// IsRefusal reports whether an error means that the node lacks a record, or withholds it.
@@ -114,7 +117,7 @@ func (n *Node) weigh(q sharelink.Question, evidence position.Evidence) *Answer {
 		covered := *evidence.Lookup
 		statements := slices.Clip(covered.Assertions)
 		if evidence.Similar != nil {
-			for _, match := range evidence.Similar.Matches {
+			for _, match := range slices.Concat(evidence.Similar.Matches, evidence.Similar.Withdrawn) {
 				statements = append(statements, match.Assertions...)
 			}
 		}

@@ -152,3 +152,26 @@ func NoteLinked(m *client.Match, linked sharelink.Match) {
 		m.Compared = client.ComparedDifferent
 	}
 }
+
+// LimitsOthers reports whether a linked match says that the reader's file is less than a whole, unchanged copy.
+func LimitsOthers(named *client.Match) bool {
+	s := Said{Found: named}
+	s.Match, s.Share = matchOf(named)
+	s.applyTracks(new(client.Similar))
+	return s.Match != MatchCopy && s.Match != MatchAlike
+}
+
+// LinkedAlong returns the match of another issuer's statements about the file of a linked match. Nobody has
+// compared the reader's file with that issuer's codes, so it never counts as a copy. Any weaker outcome
+// describes the two files, and therefore applies to everybody.
+func LinkedAlong(named, other *client.Match) client.Match {
+	m := client.Match{ArtifactHash: named.ArtifactHash, Matched: named.Matched}
+	if LimitsOthers(named) {
+		m = *named
+	}
+	if m.Matched == client.MatchedSound { // only videos have both tracks and a code, whatever type the other signs
+		m.Matched = client.MatchedFrames
+	}
+	m.Assertions, m.KeyStolen = other.Assertions, other.KeyStolen
+	return m
+}

@@ -22,7 +22,7 @@ function anchoredDesk(name, domain) {
   return issuer;
 }
 
-const pictures = ["fake", "forwarded", "photo", "named", "moving", "stolen", "disputed", "labelled", "replaced"];
+const pictures = "fake forwarded photo named moving stolen disputed labelled replaced later".split(" ");
 python(fileURLToPath(new URL("../answers/pictures.py", import.meta.url)), ...pictures);
 export const news = anchoredDesk("News", "news.test");
 const other = anchoredDesk("Other", "other.test");
@@ -71,7 +71,9 @@ mir(
 says(other, "disputed", "DISPUTE", "--disputes", says(news, "disputed", "ISSUED_BY"), "--context", "It is staged.");
 says(news, "labelled", "ISSUED_BY");
 says(other, "labelled", "METHOD", "--scope", "AI-generated");
-const replaced = says(news, "replaced", "ISSUED_BY");
+const claimedFirst = says(other, "later", "ISSUED_BY").replace("assertion_", "");
+says(news, "later", "NOT_ISSUED_BY");
+export const replaced = says(news, "replaced", "ISSUED_BY");
 news("assertion", "supersede", replaced, "replaced.png", "--type", "NOT_ISSUED_BY");
 
 const draft = ["--type", "mir.transaction.completed", "--domain", "news.test", "--subject", "7".repeat(64)];
@@ -116,6 +118,12 @@ export const states = [
     shows: "news.test says is not theirs",
   },
   { name: "a copy of a denied file", file: "forwarded-copy.jpg", shows: "news.test says is not theirs" },
+  {
+    name: "a later denial by another domain",
+    file: "later-copy.jpg",
+    link: `/a/${hashOf("later-copy.jpg")}?like=${claimedFirst}-copy`,
+    shows: "news.test says a picture like this one is not theirs",
+  },
   { name: "a failed search", file: "broken.png", isUnreadable: true, shows: "The search for copies failed" },
   {
     name: "a named speaker",

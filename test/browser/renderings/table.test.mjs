@@ -8,9 +8,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { files, look, see, site } from "../harness.mjs";
 import { askedOnThePage, chosen, command, opened, openedProof, page, renderings, saved } from "./renderings.mjs";
-import { genuine, hashOf, news, states, talk } from "./states.mjs";
+import { genuine, hashOf, news, replaced, states, talk } from "./states.mjs";
 
 const FROM_LINK = "The match comes from this link";
+const FROM_SAVER = "The match comes from whoever saved this proof"; // in its place, if there was no link
 const ABOUT_OLD_LINK = "The statement that this link names"; // a new link names no statement
 
 const has = (text, want) => assert(text.includes(want), `it reads "${text}", want "${want}" in it`);
@@ -31,7 +32,7 @@ for (const state of states) {
     if ((onlyFiles && state.claim) || (onlyHashes && state.link?.includes("assertion_"))) continue;
     test(`${state.name}: ${name}`, async () => {
       const { lead, cautions, details } = asked.answers[asks];
-      const text = await render(asked);
+      const text = (await render(asked)).replace(FROM_SAVER, FROM_LINK);
       if (refuses && state.isUnreadable) return assert.match(text, refuses);
       const wanted = hides?.test(text) ? cautions : [lead, ...cautions, ...details];
       for (const want of sentencesOf(wanted)) {
@@ -109,10 +110,36 @@ test("the reader of a copy can verify the denial, and save its proof alone", asy
   await see(page, "This proof names the copy by its fingerprint");
   await page.getByRole("button", { name: "Verify in my browser" }).click();
   await page.locator(".check[data-outcome=passed]").waitFor();
+  await see(page, "About the similar file: news.test says that this file is not theirs");
+  await see(page, "The signed index has no statement about this exact file");
   const alone = await page.getByRole("link", { name: "about the similar file only" }).getAttribute("href");
   const text = await openedProof(await saved(site, alone));
   has(text, "news.test says this file is not theirs");
   assert(!(await page.content()).includes(hashOf("forwarded-copy.jpg")), "the denial's own proof names the copy");
+});
+
+test("a proof says where its match comes from", async () => {
+  const own = await chosen(site, "forwarded-copy.jpg");
+  has(await openedProof(await saved(site, own.proof)), FROM_SAVER);
+  has(await openedProof(await saved(site, (await opened(site, own.shared)).proof)), FROM_LINK);
+  command(site, "proof", "forwarded-copy.jpg", "--out", "own-copy.html");
+  has(await openedProof("own-copy.html"), FROM_SAVER);
+});
+
+test("the proof of a replaced statement's link says so, and proves the present one", async () => {
+  const proof = await saved(site, (await opened(site, `/a/${replaced}`)).proof);
+  const text = await openedProof(proof);
+  has(text, ABOUT_OLD_LINK);
+  has(text, "news.test says that this file is not theirs");
+  has((await chosen(site, proof)).text, ABOUT_OLD_LINK);
+  has(command(site, "lookup", proof), ABOUT_OLD_LINK);
+});
+
+test("the check of an old link's proof names a later denial", async () => {
+  const { link, shows } = states.find((state) => state.name === "a later denial by another domain");
+  const proof = await saved(site, link.replace("/a/", "/proof/"));
+  has(command(site, "assertion", "verify", proof), "news.test says that this file is not theirs");
+  has(command(site, "lookup", proof), shows);
 });
 
 test("a claim's proof shows its signed values", async () => {

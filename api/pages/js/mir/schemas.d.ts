@@ -1594,7 +1594,7 @@ export interface components {
         ArtifactHash: components["schemas"]["AnyCaseHash"];
         /** @description The `cursor` of the previous answer, for the same hash or content code and the same filters. */
         LookupCursor: string;
-        /** @description An Image-Code or Video-Code (ISO 24138) with 64, 128, 192 or 256 bits, which you can send instead of `hash`. The request counts as ten reads. */
+        /** @description An Image-Code or Video-Code (ISO 24138) with 64, 128, 192 or 256 bits, which you can send instead of `hash`. The ID of an assertion stands for its issuer's code, and finds only nearly equal codes for the same file. The request counts as ten reads. */
         SimilarParameter: string;
         /** @description Selects issuers that held exactly this domain when the assertion was logged, and issuers that had no domain then but hold this domain now. */
         LookupDomain: string;
@@ -1643,7 +1643,7 @@ export interface operations {
                 hash?: components["parameters"]["ArtifactHash"];
                 /** @description The `cursor` of the previous answer, for the same hash or content code and the same filters. */
                 cursor?: components["parameters"]["LookupCursor"];
-                /** @description An Image-Code or Video-Code (ISO 24138) with 64, 128, 192 or 256 bits, which you can send instead of `hash`. The request counts as ten reads. */
+                /** @description An Image-Code or Video-Code (ISO 24138) with 64, 128, 192 or 256 bits, which you can send instead of `hash`. The ID of an assertion stands for its issuer's code, and finds only nearly equal codes for the same file. The request counts as ten reads. */
                 similar?: components["parameters"]["SimilarParameter"];
                 /** @description Selects issuers that held exactly this domain when the assertion was logged, and issuers that had no domain then but hold this domain now. */
                 domain?: components["parameters"]["LookupDomain"];

@@ -86,8 +86,12 @@ func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file l
 			Blocked: s.blocks.Silences([]byte(a.Issuer.ID)),
 			InForce: slices.ContainsFunc(inForce, func(other *position.Said) bool { return other.Assertion == a }),
 		}
-		if statement.Codes, err = s.codesFor(ctx, artifact, a, at); err != nil {
+		records, err := s.codesFor(ctx, artifact, a, at)
+		if err != nil {
 			return file, err
+		}
+		for _, record := range records {
+			statement.Codes = append(statement.Codes, iscc.Strings(record.Codes())...)
 		}
 		if statement.Attached, err = s.countingAttached(ctx, at, a.KeyFingerprint); err != nil {
 			return file, err
@@ -111,10 +115,10 @@ func isListed(a *client.Assertion) bool {
 	return slices.Contains(warningTypes, a.Type) && confirmed && !a.Withheld.Whole()
 }
 
-// codesFor returns the codes of an assertion's file whose keys are as good as the assertion's own.
+// codesFor returns the records of codes for an assertion's file whose keys are as good as the assertion's own.
 func (s *Service) codesFor(
 	ctx context.Context, artifact [32]byte, a *client.Assertion, at *piece,
-) (codes []string, _ error) {
+) (records []*protocol.ContentCode, _ error) {
 	issuer, err := s.knownIssuer(ctx, a.Issuer.ID)
 	if issuer == nil {
 		return nil, err
@@ -127,14 +131,14 @@ func (s *Service) codesFor(
 			reported := !keys.Vouched(signed) && reportedStolen(signer, keys, signed)
 			doubted := reported || addedAfterMove(signer, signed.Key)
 			if keys.MayExtend(asserted, signed) && !doubted {
-				codes = append(codes, iscc.Strings(record.Codes())...)
+				records = append(records, record)
 			}
 		}
 		if err := s.store.VisitCodes(ctx, artifact, signer.Record.ID, add); err != nil {
 			return nil, err
 		}
 	}
-	return codes, nil
+	return records, nil
 }
 
 // countingAttached returns the sequences of an assertion's detail codes and attachments whose keys count.

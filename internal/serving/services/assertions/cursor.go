@@ -50,10 +50,11 @@ func digestOf(candidates []*candidate) [4]byte {
 // ranking is one page of a look-up with its filter and its cursor.
 type ranking struct {
 	*survey
-	domain, party string // of the filter; "" selects all
-	query         string // what its cursors are valid for
-	from          *place // nil for the first page
-	claimant      string // see search
+	domain, party string    // of the filter; "" selects all
+	query         string    // what its cursors are valid for
+	from          *place    // nil for the first page
+	claimant      string    // see search
+	onlyFile      *[32]byte // likewise
 
 	ofFile    map[[32]byte]map[string][]*candidate // see spokenFor
 	withdrawn []*candidate                         // see noteWithdrawn

@@ -31,6 +31,9 @@ func (r *ranking) usableCodes(ctx context.Context, q *iscc.Query) ([]*candidate,
 	closest := map[file]*store.NearCode{}
 	for i := range near {
 		n := &near[i]
+		if !r.admits(n) {
+			continue
+		}
 		issuer, err := r.issuer(ctx, n.Issuer)
 		if err != nil {
 			return nil, err

@@ -56,6 +56,8 @@ type search struct {
 	cursor   string
 	room     int    // for the matches, in bytes
 	claimant string // the party whose ISSUED_BY assertions are left out, or ""
+	// onlyFile limits the search to the codes that were signed for one file. It is nil for any file.
+	onlyFile *[32]byte
 }
 
 // IndexedCodes returns about how many content codes the node holds. The time of a search grows with it.
@@ -208,7 +210,7 @@ func (s *Service) findSimilar(ctx context.Context, p *page, asked search) (found
 	if err != nil {
 		return found, err
 	}
-	r.claimant = asked.claimant
+	r.claimant, r.onlyFile = asked.claimant, asked.onlyFile
 	all, err := r.rankCodes(ctx, q)
 	if err != nil {
 		return found, err

@@ -55,12 +55,18 @@ func (s *Service) Similar(ctx context.Context, code iscc.Code) (*client.Similar,
 
 // Alike is [Service.AppendAlike] with a value as its result.
 func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, error) {
+	return s.similarOf(ctx, search{query: q, room: maxEntryBytes})
+}
+
+// similarOf is appendSimilar for values.
+func (s *Service) similarOf(ctx context.Context, asked search) (*client.Similar, error) {
 	p := s.openTypedPage()
 	defer s.closePage(p)
-	found, err := s.findSimilar(ctx, p, search{query: q, room: maxEntryBytes})
+	found, err := s.findSimilar(ctx, p, asked)
 	if err != nil {
 		return nil, err
 	}
+	q := asked.query
 	code := q.First()
 	similar := &client.Similar{
 		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
