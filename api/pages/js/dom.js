@@ -49,7 +49,9 @@ export const parseHTML = (text) => new DOMParser().parseFromString(text, "text/h
 export async function fetchText(path, patience = 30_000, body) {
   const headers = { "Accept-Language": language, ...(body && { "Content-Type": "application/json" }) };
   const post = body && { method: "POST", body: JSON.stringify(body) };
-  const answer = await fetch(path, { ...post, headers, signal: AbortSignal.timeout(patience) }).catch(() => null);
+  const signal = AbortSignal.timeout(patience);
+  // After going back, a browser would otherwise answer from its cache, however old that is.
+  const answer = await fetch(path, { ...post, headers, signal, cache: "no-cache" }).catch(() => null);
   if (answer?.ok) return answer.text();
   throw new Error((await answer?.json().catch(() => null))?.error ?? texts["js.unreachable"]);
 }

@@ -1,7 +1,7 @@
 // The list of a reader's files, each with its name, its thumbnail and an answer.
 import { element, find, say } from "./dom.js";
 import { hash, nameOf, progressOf } from "./files.js";
-import { failed } from "./record.js";
+import { failed, onRecord } from "./record.js";
 import { recall, remember } from "./revisit.js";
 import { thumbnail } from "./thumbnail.js";
 
@@ -26,22 +26,31 @@ const languageLinks = [...document.querySelectorAll(":is(header, footer) a[hrefl
   original: String(link.getAttribute("href")),
 }));
 
+/** The fragment that makes a page ask for the file that it has lost. */
+const AGAIN = "#again";
+
+const askForFile = () => element("p", "caution", ...say("js.file.again"));
+
+/**
+ * Returns the address of the page that has a result's answer, or null. No page has a rejection, or the document
+ * around a claim.
+ * @param {Element} result
+ */
+function pageOf(result) {
+  const link = result.querySelector("[data-rejected], .linked") ? null : result.querySelector(".page a");
+  return link && new URL(String(link.getAttribute("href")), location.href);
+}
+
 /**
  * A new page would have lost the file, so the links to other languages lead to the page of the latest answer.
- * No page has a rejection, the document around a claim, or the answers about several files.
+ * If it has none, or there are several files, the new page asks for them again.
  */
 function keepOnSwitch() {
   const latest = document.querySelector("#results > .result");
-  const hasPage = latest?.matches("[data-alone]") && !latest.querySelector("[data-rejected], .linked");
-  const page = hasPage ? latest?.querySelector(".page a") : null;
+  const page = latest?.matches("[data-alone]") ? pageOf(latest) : null;
   for (const { link, original } of languageLinks) {
-    if (page instanceof HTMLAnchorElement) {
-      const address = new URL(page.href);
-      address.searchParams.set("lang", String(link.getAttribute("hreflang")));
-      link.setAttribute("href", address.href);
-    } else {
-      link.setAttribute("href", original);
-    }
+    page?.searchParams.set("lang", String(link.getAttribute("hreflang")));
+    link.setAttribute("href", page?.href ?? original + AGAIN);
   }
 }
 
@@ -71,7 +80,7 @@ function resultOf(file, answer) {
     find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
   };
   queue = queue.then(async () => title.prepend(await thumbnail(file))).then(show);
-  // An answer sends this event when the reader has agreed to a wider search.
+  // This event comes when the reader has agreed to a wider search, or has returned to the page.
   result.addEventListener("lookagain", () => {
     result.replaceChildren(title, waiting);
     delete result.dataset.time;
@@ -84,18 +93,48 @@ function resultOf(file, answer) {
 /** showResults puts files at the top of #results, and reads each answer out. @param {File[]} files @param {Answer} answer */
 export function showResults(files, answer) {
   const results = files.map((file) => resultOf(file, answer));
+  document.querySelector("#results > .caution")?.remove(); // it has asked for these files
   find("#results").prepend(...results);
   results[0]?.toggleAttribute("data-alone", files.length === 1);
   results[0]?.focus();
   keepOnSwitch();
 }
 
-/** Shows the answers again if the reader has come back to this page, and reports whether there are any. */
-export function restoreResults() {
-  const results = recall();
-  if (results.length === 0) return false;
-  find("#results").append(...results);
+/**
+ * Replaces an earlier answer with today's, because a denial may have come since. Only the file could bring back an
+ * answer that has no page, or this browser's verdict on a claim.
+ * @param {Element} result
+ */
+async function renew(result) {
+  const title = find(".file", result);
+  const page = result.querySelector("[data-claim]") ? null : pageOf(result);
+  if (!page) {
+    result.replaceChildren(title, ...result.querySelectorAll("[data-rejected]"), askForFile());
+    return;
+  }
+  result.replaceChildren(title, Object.assign(element("progress", ""), { ariaLabel: title.textContent }));
+  const today = await onRecord(page.pathname.slice("/a/".length) + page.search).catch(failed);
+  today.querySelector(".linked")?.remove(); // the match is the reader's own
+  result.replaceChildren(title, today);
   keepOnSwitch();
   keepOneMainButton();
-  return true;
 }
+
+/** Asks for the answers again if the reader has come back to this page, and reports whether there are any. */
+export function restoreResults() {
+  const results = recall();
+  for (const result of results) {
+    result.addEventListener("lookagain", () => renew(result));
+    renew(result);
+  }
+  find("#results").append(...results);
+  if (results.length > 0) keepOnSwitch();
+  else if (location.hash === AGAIN) find("#results").append(Object.assign(askForFile(), { role: "alert" }));
+  return results.length > 0;
+}
+
+// A browser may keep the whole page while the reader is away, and its files with it.
+addEventListener("pageshow", ({ persisted }) => {
+  const results = persisted ? [...document.querySelectorAll(".result[data-time]")] : [];
+  for (const result of results.reverse()) result.dispatchEvent(new Event("lookagain"));
+});

@@ -1,7 +1,7 @@
-// Keeps the text of the answers in the tab's history, so that going back shows them again.
+// Keeps the text of the answers in the tab's history, so that the page can ask for them again after going back.
 import { parseHTML } from "./dom.js";
 
-/** An older answer could hide a withdrawal. */
+/** A rejection is shown again as it was, so it must be recent. */
 const MAX_AGE = 30 * 60_000; // milliseconds
 
 /** These parts show the reader's file, or do not work without it. */

@@ -161,6 +161,8 @@ test("a link keeps its language, the browser writes dates as the node does, and 
   await phone.getByRole("link", { name: "Deutsch" }).click();
   await phone.waitForURL(`/a/${hash}?lang=de`);
   await phone.locator(".how summary").click();
+  await phone.getByRole("link", { name: "Nachweis speichern (auf Englisch)" }).waitFor();
+  await phone.getByRole("link", { name: "Handbuch (auf Englisch)" }).waitFor();
   await phone.locator("[data-verify]").click();
   const steps = await phone.locator(".check .steps").innerText();
   const recorded = await phone.locator("dd", { hasText: texts["fact.recorded.by"] }).innerText();
