@@ -127,7 +127,13 @@ func TestALinkToACopyNamesRealStatements(t *testing.T) {
 	answered(t, "a shared link", f.get(t, link+digits), 200,
 		`"og:image:width" content="1200"`, `"og:image:height" content="630"`)
 	f.browse(t, link+file("invented"), 404)
-	f.browse(t, link+id[:40], 400).has("cut off")
+	for _, end := range []string{";", "%E2%80%9D", "%20100%%20fake", "?utm_source=100%", "&amp;fbclid=x"} {
+		f.browse(t, link+digits+end, 200).has("like this one is not theirs")
+	}
+	f.browse(t, "/a/"+file("copy")+"%3Flike="+digits, 200).has("like this one is not theirs")
+	for _, query := range []string{"like=" + id[:40], "like=" + digits + "-forged", "like=%zz", "domain=herald", "lik"} {
+		f.browse(t, "/a/"+file("copy")+"?"+query, 400).has("link is damaged")
+	}
 	for i := range 10 {
 		link += file(fmt.Sprint(i)) + "&like="
 	}

@@ -87,7 +87,7 @@ func TestKeptBytesEqualFreshOnes(t *testing.T) {
 	}
 	queries := []string{
 		"", "fbclid=1", "lang=fr", "lang=en", "domain=herald.example", "issuer=" + news.id, "like=" + like,
-		"like=" + like + "&differs=" + like, "search=exact", "q=photo.jpg",
+		"like=" + like + "&differs=" + like, "search=failed", "q=photo.jpg",
 	}
 	rapid.Check(t, func(rt *rapid.T) {
 		pick := func(name string, from ...string) string { return rapid.SampledFrom(from).Draw(rt, name) }

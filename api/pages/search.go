@@ -77,15 +77,12 @@ func ParseSearch(text string) Search {
 	if utf8.RuneCountInString(text) > maxSearch {
 		return Search{Kind: SearchText}
 	}
-	lower := strings.ToLower(text)
-	if unescaped, err := url.PathUnescape(lower); err == nil { // mail programs wrap links in their own
-		lower = strings.ToLower(unescaped)
-	}
+	lower := strings.ToLower(sharelink.Unescape(text)) // mail programs wrap links in their own
 	if domain := domainIn(lower); domain != "" && !fileName.MatchString(lower) {
 		return Search{SearchPage, DomainPath(domain)}
 	}
-	if linked := sharelink.QuestionsIn(lower); len(linked) == 1 && len(linked[0].Matches) > 0 {
-		return Search{SearchPage, linked[0].Link("")} // its other digits and IDs belong to its query
+	if q, ok := sharelink.SoleQuestionIn(text); ok {
+		return Search{SearchPage, q.Link("")}
 	}
 	switch hash, isQuestion := sharelink.HashBesideID(lower); {
 	case isQuestion:
@@ -97,24 +94,26 @@ func ParseSearch(text string) Search {
 	}
 	// Mail programs also break long lines.
 	for _, candidate := range []string{lower, strings.Join(strings.Fields(lower), "")} {
-		if found := cmp.Or(parseID(candidate), parseLink(candidate)); found.Kind == SearchPage {
+		if found := cmp.Or(parseID(candidate, text), parseLink(candidate, text)); found.Kind == SearchPage {
 			return found
 		}
 	}
-	return cmp.Or(parseID(lower), parseDigits(lower), parseAddress(lower), parseName(text))
+	return cmp.Or(parseID(lower, text), parseDigits(lower), parseAddress(lower), parseName(text))
 }
 
-func parseID(text string) Search {
+// parseID finds the ID of a record or an issuer in a text. The text was made from the message, which still
+// has its spaces and its escapes.
+func parseID(text, message string) Search {
 	found := recordID.FindStringSubmatch(text)
 	switch {
 	case found == nil:
 		return Search{}
-	case isSpeakerOfLink(text, found[0]):
+	case isSpeakerOfLink(text, message, found[0]):
 		return Search{}
 	case protocol.IsIssuerID(found[0]):
 		return Search{SearchPage, IssuerPath(found[0])}
 	case found[1] != "issuer" && len(found[2]) == 64:
-		return pageOf(text, found[0])
+		return pageOf(message, found[0])
 	case len(found[2]) < 8: // part of a name, or of somebody else's address
 		return Search{}
 	}
@@ -126,16 +125,21 @@ func pageOf(text, id string) Search {
 	return Search{SearchPage, sharelink.QuestionIn(text, id).Link("")}
 }
 
-// isSpeakerOfLink reports whether an ID only says who leads the page of a text's link to a file.
-func isSpeakerOfLink(text, id string) bool {
-	digits := linkedDigits(text)
-	return digits != "" && sharelink.QuestionIn(text, digits).Issuer == id
+// isSpeakerOfLink reports whether an ID only says who leads the page of a text's link to a file. A line
+// break may have shortened the ID, and the next word may have lengthened it.
+func isSpeakerOfLink(text, message, id string) bool {
+	digits := linkedDigits(strings.Join(strings.Fields(text), ""))
+	if digits == "" {
+		return false
+	}
+	q := sharelink.QuestionIn(message, digits)
+	return q.Issuer != "" && (strings.HasPrefix(q.Issuer, id) || strings.HasPrefix(id, q.Issuer))
 }
 
-// parseLink finds a link to any node, and returns the same page at this one.
-func parseLink(text string) Search {
+// parseLink finds a link to any node, and returns the same page at this one. The message is as for parseID.
+func parseLink(text, message string) Search {
 	if digits := linkedDigits(text); len(digits) == 64 {
-		return pageOf(text, digits)
+		return pageOf(message, digits)
 	}
 	if found := linkToSubject.FindStringSubmatch(text); found != nil {
 		return Search{SearchPage, SubjectPath(found[1])}

@@ -32,6 +32,8 @@ var searches = map[string]string{
 	"https://mir.example/a/" + digits[:30] + "\n" + digits[30:]:                        "page /a/" + digits,
 	"https://mir.example/a/" + digits + "?domain=herald.test&x=1&like=" + digits + ".": "page /a/" + digits + "?domain=herald.test&like=" + digits,
 
+	"100% https://l.facebook.test/l.php?u=https%3A%2F%2Fm.example%2Fa%2F" + digits: "page /a/" + digits,
+
 	"https://mir.example/claims?subject=" + digits:      "page /claims?subject=" + digits,
 	"https://mir.example/domains/herald.test/feed.atom": "page /domains/herald.test",
 	"https://mir.example/logs/" + digits + "/7":         "page /logs/" + digits + "/7",

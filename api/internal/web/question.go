@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/gin-gonic/gin"
 
@@ -37,12 +38,18 @@ func namedID(c *gin.Context) string { return pages.FindID(cmp.Or(c.Param("id"), 
 
 // questionOf returns the question of a request's link. The error is a refusal.
 func questionOf(c *gin.Context) (sharelink.Question, error) {
-	q := sharelink.ParseQuestion(namedID(c), c.Request.URL.Query())
+	query := c.Request.URL.RawQuery
+	if _, escaped, ok := strings.Cut(c.Param("id"), "?"); ok { // some programs escape a link's question mark
+		query = escaped + "&" + query
+	}
+	q := sharelink.ParseQuestion(namedID(c), query)
 	switch err := q.Check(); {
 	case errors.Is(err, sharelink.ErrTooMany):
 		return q, wire.BadRequest("look the file up again, and share the new link", "%v", err)
-	case err != nil || q.ID == "":
+	case q.ID == "":
 		return q, errNoFingerprint()
+	case err != nil:
+		return q, wire.BadRequest(words.Text("refused.damaged.hint"), "%s", words.Text("refused.damaged"))
 	}
 	return q, nil
 }

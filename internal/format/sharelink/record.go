@@ -47,7 +47,7 @@ func ParseRecord(text string) (record Record, found bool) {
 	}
 	site := url.URL{Scheme: link.Scheme, Host: link.Host, Path: parts[1]}
 	id := strings.ToLower(parts[2])
-	return Record{ID: id, Site: site.String(), Query: ParseQuestion(id, link.Query()).Query()}, true
+	return Record{ID: id, Site: site.String(), Query: ParseQuestion(id, link.RawQuery).Query()}, true
 }
 
 // idInText matches an ID among other words, and the letters that make it too long or a file's name.
@@ -68,10 +68,7 @@ func FindRecords(text string) (names []string) {
 		add(word)
 	}
 	for _, candidate := range []string{text, strings.Join(words, "")} {
-		if unescaped, err := url.PathUnescape(candidate); err == nil {
-			candidate = unescaped
-		}
-		for _, parts := range idInText.FindAllStringSubmatch(strings.ToLower(candidate), -1) {
+		for _, parts := range idInText.FindAllStringSubmatch(strings.ToLower(Unescape(candidate)), -1) {
 			if parts[2] == "" {
 				add(parts[1])
 			}

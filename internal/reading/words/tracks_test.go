@@ -143,6 +143,12 @@ func TestALinkRepeatsWhatWasComparedOfARecording(t *testing.T) {
 		}
 		e := recordingEvidence(r.compared, "NOT_ISSUED_BY")
 		link := position.Weigh(e).Question().Values()
+		for _, m := range position.Weigh(e).Question().Matches {
+			query := "like=" + strings.Repeat("0", 64) + m.Outcome // the statements here have no real IDs
+			if err := sharelink.ParseQuestion("", query).Check(); err != nil {
+				t.Errorf("the outcome %s cannot be read again: %v", m.Outcome, err)
+			}
+		}
 		got := readEvidence(linkedEvidence(e.Similar.All()[0].Assertions, link.Get("like"), link.Has("differs")))
 		want := readEvidence(e)
 		got.Others, want.Others = "", "" // a link's page does not explain a weak match

@@ -24,12 +24,19 @@ test("one box finds everything without JavaScript", async (t) => {
     ["Harbour News", "harbour.test"],
     [sha256("4711"), "mir.transaction.completed"],
     [`${site}/assertions?hash=${short(16)}`, "too short to look up safely"],
+    [`“${site}/a/${sha256("a copy")}?like=${photo.id.slice(-64)}-copy” 100% sure`, "harbour.test has published"],
+    [`${site}/a/${sha256("a copy")}?like=${photo.id.slice(-64)}-cpy 100% sure`, "link is damaged"],
+    [`100% https://l.facebook.test/l.php?u=${encodeURIComponent(`${site}/a/${photo.hash}`)}&h=AT0`, "is theirs"],
     [`https://cdn.harbour.test/${photo.hash}.jpg`, "Save the file first"],
   ]) {
     await search(page, text);
     assert((await page.locator("main").textContent()).includes(want), `${text} led to ${page.url()}`);
   }
   assert((await page.locator("header").boundingBox()).height < 80, "the header takes too much of a phone's screen");
+  for (const link of await page.locator(":is(header, footer) a:visible").all()) {
+    const { height } = await link.boundingBox();
+    assert(height >= 24, `the link "${await link.innerText()}" is ${height} px high, want at least 24`);
+  }
 });
 
 test("a search that needs the reader's help explains itself", async (t) => {

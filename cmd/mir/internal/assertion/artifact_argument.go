@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"syscall"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -32,8 +33,16 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 		return nil, cli.WithHint("this is the text of a claim, and not a file or its SHA-256",
 			"To check the claim, save it as a file and run: mir lookup FILE")
 	}
+	q, hasLink := sharelink.SoleQuestionIn(text)
+	hasLink = hasLink && !q.IsOfAssertion()
 	if strings.HasPrefix(text, "https://") || strings.HasPrefix(text, "http://") {
-		return linkedArtifact(text)
+		// The address may be that of another site, or a line may end within it.
+		if a, err := linkedArtifact(text); err == nil || !hasLink {
+			return a, err
+		}
+	}
+	if hasLink {
+		return artifactIn(text, q.ID)
 	}
 	if text == cli.StdinName {
 		return readArtifact(cmd, cli.StdinName)
@@ -98,18 +107,30 @@ func artifactIn(text, hash string) (*artifact, error) {
 	if q.Query() != "" {
 		a.link = q
 	}
-	if err := q.Check(); err != nil {
-		return nil, cli.WithHint(err.Error(), "Ask for the link again, or look up the file itself.")
+	if err := checkLink(q); err != nil {
+		return nil, err
 	}
 	return a, nil
+}
+
+// checkLink returns an error with a hint if the question of a link cannot be answered.
+func checkLink(q sharelink.Question) error {
+	if err := q.Check(); err != nil {
+		return cli.WithHint(err.Error(), "Ask for the link again, or look up the file itself.")
+	}
+	return nil
 }
 
 // sharePath is that of a file's page or proof, also at the end of a sentence.
 var sharePath = lazyregexp.New(`^(.*)/(?:a|proof)/([0-9a-fA-F]{64})\b`)
 
-// linkedArtifact parses a public look-up link, as `mir assert` prints it.
+// linkedArtifact parses a public look-up link, as `mir assert` prints it. Other words may follow the link.
 func linkedArtifact(text string) (*artifact, error) {
-	link, err := url.Parse(text)
+	address := text
+	if end := strings.IndexFunc(text, unicode.IsSpace); end >= 0 {
+		address = text[:end]
+	}
+	link, err := url.Parse(address)
 	if err != nil || link.Host == "" || link.User != nil { // not shown: it may contain a password
 		return nil, errors.New("this is not a look-up link: it has no host, or it has a user name before the host")
 	}
@@ -117,9 +138,10 @@ func linkedArtifact(text string) (*artifact, error) {
 	if parts := sharePath.FindStringSubmatch(link.Path); parts != nil && !ok {
 		hash, ok, link.Path = strings.ToLower(parts[2]), true, parts[1]+"/assertions"
 	}
-	if inner := link.Query().Get("url"); !ok &&
+	if inner := cmp.Or(link.Query().Get("url"), link.Query().Get("u")); !ok &&
 		(strings.Contains(inner, "/assertions") || strings.Contains(inner, "/a/")) {
-		return linkedArtifact(inner) // a link that a mail program wrapped in its own
+		// A mail program or a social network has wrapped the link in its own.
+		return linkedArtifact(inner + text[len(address):])
 	}
 	if !ok {
 		return nil, cli.WithHint(fmt.Sprintf("the link %s contains no SHA-256", text),

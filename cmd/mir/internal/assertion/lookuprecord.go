@@ -77,6 +77,9 @@ func lookUpRecords(cmd *cobra.Command, records []sharelink.Record) error {
 }
 
 func (c *signedChecker) showAssertion(link sharelink.Question) error {
+	if err := checkLink(link); err != nil {
+		return err
+	}
 	id := link.ID
 	proven, _, err := askAssertion(c.node, id)
 	if err != nil {
