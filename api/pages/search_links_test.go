@@ -73,7 +73,7 @@ func messagesWith(random *rand.Rand, query string) []string {
 }
 
 func TestAWholeLinkKeepsItsMeaningAmongAnyWords(t *testing.T) {
-	random := rand.New(rand.NewPCG(testtier.Seed(), 0))
+	random := rand.New(rand.NewPCG(testtier.Seed(t), 0))
 	for _, query := range wholeQueries {
 		want := pages.Search{Kind: pages.SearchPage, Value: "/a/" + digits + "?" + query}
 		for _, message := range messagesWith(random, query) {
@@ -85,7 +85,7 @@ func TestAWholeLinkKeepsItsMeaningAmongAnyWords(t *testing.T) {
 }
 
 func TestADamagedLinkStaysDamagedAmongWords(t *testing.T) {
-	random := rand.New(rand.NewPCG(testtier.Seed(), 0))
+	random := rand.New(rand.NewPCG(testtier.Seed(t), 0))
 	for _, query := range damagedQueries {
 		for _, message := range messagesWith(random, query) {
 			got := pages.ParseSearch(message)

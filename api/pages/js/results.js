@@ -1,7 +1,8 @@
 // The list of a reader's files, each with its name, its thumbnail and an answer.
 import { element, find, say } from "./dom.js";
 import { hash, nameOf, progressOf } from "./files.js";
-import { failed, onRecord } from "./record.js";
+import { load } from "./load.js";
+import { failed } from "./record.js";
 import { recall, remember } from "./revisit.js";
 import { thumbnail } from "./thumbnail.js";
 
@@ -29,14 +30,14 @@ const languageLinks = [...document.querySelectorAll(":is(header, footer) a[hrefl
 /** The fragment that makes a page ask for the file that it has lost. */
 const AGAIN = "#again";
 
-const askForFile = () => element("p", "caution", ...say("js.file.again"));
+export const askForFile = () => element("p", "caution", ...say("js.file.again"));
 
 /**
  * Returns the address of the page that has a result's answer, or null. No page has a rejection, or the document
  * around a claim.
  * @param {Element} result
  */
-function pageOf(result) {
+export function pageOf(result) {
   const link = result.querySelector("[data-rejected], .linked") ? null : result.querySelector(".page a");
   return link && new URL(String(link.getAttribute("href")), location.href);
 }
@@ -45,7 +46,7 @@ function pageOf(result) {
  * A new page would have lost the file, so the links to other languages lead to the page of the latest answer.
  * If it has none, or there are several files, the new page asks for them again.
  */
-function keepOnSwitch() {
+export function keepOnSwitch() {
   const latest = document.querySelector("#results > .result");
   const page = latest?.matches("[data-alone]") ? pageOf(latest) : null;
   for (const { link, original } of languageLinks) {
@@ -55,7 +56,7 @@ function keepOnSwitch() {
 }
 
 /** Leaves the page's one main button with the topmost answer. */
-function keepOneMainButton() {
+export function keepOneMainButton() {
   const kept = document.querySelector("#results .main");
   for (const button of kept ? document.querySelectorAll("main .main") : []) {
     button.classList.toggle("main", button === kept);
@@ -100,36 +101,12 @@ export function showResults(files, answer) {
   keepOnSwitch();
 }
 
-/**
- * Replaces an earlier answer with today's, because a denial may have come since. Only the file could bring back an
- * answer that has no page, or this browser's verdict on a claim.
- * @param {Element} result
- */
-async function renew(result) {
-  const title = find(".file", result);
-  const page = result.querySelector("[data-claim]") ? null : pageOf(result);
-  if (!page) {
-    result.replaceChildren(title, ...result.querySelectorAll("[data-rejected]"), askForFile());
-    return;
-  }
-  result.replaceChildren(title, Object.assign(element("progress", ""), { ariaLabel: title.textContent }));
-  const today = await onRecord(page.pathname.slice("/a/".length) + page.search).catch(failed);
-  today.querySelector(".linked")?.remove(); // the match is the reader's own
-  result.replaceChildren(title, today);
-  keepOnSwitch();
-  keepOneMainButton();
-}
-
 /** Asks for the answers again if the reader has come back to this page, and reports whether there are any. */
 export function restoreResults() {
   const results = recall();
-  for (const result of results) {
-    result.addEventListener("lookagain", () => renew(result));
-    renew(result);
-  }
-  find("#results").append(...results);
-  if (results.length > 0) keepOnSwitch();
-  else if (location.hash === AGAIN) find("#results").append(Object.assign(askForFile(), { role: "alert" }));
+  const ask = () => find("#results").append(Object.assign(askForFile(), { role: "alert" }));
+  if (results.length > 0) load("renew.js").then(({ showRenewed }) => showRenewed(results), ask);
+  else if (location.hash === AGAIN) ask();
   return results.length > 0;
 }
 
