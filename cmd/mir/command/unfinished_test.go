@@ -77,6 +77,13 @@ func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
 			}
 		}
 
+		// A verdict does not wait long for a node that it can do without.
+		began := time.Now() // in virtual time
+		d.expect(silent, "claim verify --ndjson claims.ndjson --node $PROXY", 0, "the node has not said")
+		if took := time.Since(began); took >= client.DefaultTimeout {
+			t.Errorf("mir claim verify took %v beside a silent node, want less than the usual timeout", took)
+		}
+
 		operator, err := url.Parse(d.values["OPERATOR"])
 		if err != nil {
 			t.Fatal(err)

@@ -23,6 +23,8 @@ import (
 const (
 	// maxAskedDomains bounds the answers that one command remembers.
 	maxAskedDomains = 4096
+	// askFor bounds each request and its repeats, because a verdict does not need the answer.
+	askFor = 15 * time.Second
 	// answerLifetime is how long an answer or a node's silence counts, since a stream of claims may never end.
 	answerLifetime = 5 * time.Minute
 )
@@ -76,6 +78,10 @@ func NamedEnds(cmd *cobra.Command) (*Ends, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	node.HTTP.Timeout = min(node.HTTP.Timeout, askFor)
+	if !cmd.Flags().Changed(cli.FlagRetryFor) {
+		node.Patience = min(node.Patience, askFor)
 	}
 	return NewEnds(cmd, node), nil
 }

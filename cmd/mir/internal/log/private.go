@@ -54,6 +54,8 @@ func NewEventVerifyCommand() *cobra.Command {
 	}
 	keysource.AddLogKeyFlags(cmd)
 	cli.AddReaderFlags(cmd, cli.LooksUp)
+	cmd.Flags().Lookup(cli.FlagNode).Usage = "URL or domain of a node to ask about the key, or several with commas " +
+		"between them (default: env " + cli.EnvNode + ", or else none)"
 	cmd.Flags().String("keys", "", "read the keys of the event's domain from this file: its TXT records or its mir.json")
 	cmd.Flags().String("key-name", "", "use only the key with this name in the --keys file")
 	return cmd
