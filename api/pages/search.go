@@ -53,9 +53,6 @@ type Search struct {
 const maxName = 200
 
 var (
-	// A file's own address often has 64 hex digits too, so only those in a MIR link count.
-	linkToFile = lazyregexp.New(
-		`(?:/a/|/proof/|/(?:assertions|badge)\?(?:\S*&)?hash=)(?:sha256:)?([0-9a-f]{8,})(\.[a-z][a-z0-9]{1,3}\b|[g-z_-])?`)
 	linkToSubject = lazyregexp.New(`/claims\?(?:\S*&)?subject=([0-9a-f]{64})\b`)
 	linkToLog     = lazyregexp.New(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
 	linkToDomain  = lazyregexp.New(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
@@ -128,7 +125,7 @@ func pageOf(text, id string) Search {
 // isSpeakerOfLink reports whether an ID only says who leads the page of a text's link to a file. A line
 // break may have shortened the ID, and the next word may have lengthened it.
 func isSpeakerOfLink(text, message, id string) bool {
-	digits := linkedDigits(strings.Join(strings.Fields(text), ""))
+	digits := sharelink.LinkedDigits(strings.Join(strings.Fields(text), ""))
 	if digits == "" {
 		return false
 	}
@@ -138,8 +135,8 @@ func isSpeakerOfLink(text, message, id string) bool {
 
 // parseLink finds a link to any node, and returns the same page at this one. The message is as for parseID.
 func parseLink(text, message string) Search {
-	if digits := linkedDigits(text); len(digits) == 64 {
-		return pageOf(message, digits)
+	if hash := sharelink.LinkedHash(text); hash != "" {
+		return pageOf(message, hash)
 	}
 	if found := linkToSubject.FindStringSubmatch(text); found != nil {
 		return Search{SearchPage, SubjectPath(found[1])}
@@ -155,14 +152,6 @@ func parseLink(text, message string) Search {
 	return Search{}
 }
 
-// linkedDigits returns the whole or shortened hash in a link to a file's page, or "".
-func linkedDigits(text string) string {
-	if found := linkToFile.FindStringSubmatch(text); found != nil && found[2] == "" {
-		return found[1]
-	}
-	return ""
-}
-
 // parseDigits finds a hash or the beginning of one. A video's description has it twice, at different
 // lengths, so the longest counts.
 func parseDigits(text string) Search {
@@ -170,7 +159,7 @@ func parseDigits(text string) Search {
 	if hash := FindID(plain); len(hash) == 64 {
 		return Search{SearchHash, hash}
 	}
-	digits := linkedDigits(text)
+	digits := sharelink.LinkedDigits(text)
 	for _, run := range hexDigits.FindAllString(plain, -1) {
 		// A name or a date can look like a few hex digits.
 		mixed := strings.ContainsAny(run, "abcdef") && strings.ContainsAny(run, "0123456789")
@@ -183,8 +172,8 @@ func parseDigits(text string) Search {
 		return Search{SearchLong, digits}
 	case len(digits) == 64:
 		return Search{SearchHash, digits}
-	case digits == "" || digits != linkedDigits(text) && fileName.MatchString(plain): // phones name files in hex
-		return Search{}
+	case digits == "" || digits != sharelink.LinkedDigits(text) && fileName.MatchString(plain):
+		return Search{} // phones name files in hex
 	case len(digits) >= MinPrefix:
 		return Search{SearchPrefix, digits}
 	}

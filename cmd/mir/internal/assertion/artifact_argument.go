@@ -33,16 +33,20 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 		return nil, cli.WithHint("this is the text of a claim, and not a file or its SHA-256",
 			"To check the claim, save it as a file and run: mir lookup FILE")
 	}
-	q, hasLink := sharelink.SoleQuestionIn(text)
-	hasLink = hasLink && !q.IsOfAssertion()
+	linked := ""
+	if q, ok := sharelink.SoleQuestionIn(text); ok && !q.IsOfAssertion() {
+		linked = q.ID
+	} else if !ok && strings.Contains(text, "://") && !sharelink.HasID(text) {
+		linked = sharelink.LinkedHash(text)
+	}
 	if strings.HasPrefix(text, "https://") || strings.HasPrefix(text, "http://") {
 		// The address may be that of another site, or a line may end within it.
-		if a, err := linkedArtifact(text); err == nil || !hasLink {
+		if a, err := linkedArtifact(text); err == nil || linked == "" || errors.Is(err, errUserInLink) {
 			return a, err
 		}
 	}
-	if hasLink {
-		return artifactIn(text, q.ID)
+	if linked != "" {
+		return artifactIn(text, linked)
 	}
 	if text == cli.StdinName {
 		return readArtifact(cmd, cli.StdinName)
@@ -124,6 +128,8 @@ func checkLink(q sharelink.Question) error {
 // sharePath is that of a file's page or proof, also at the end of a sentence.
 var sharePath = lazyregexp.New(`^(.*)/(?:a|proof)/([0-9a-fA-F]{64})\b`)
 
+var errUserInLink = errors.New("this is not a look-up link: it has a user name before the host")
+
 // linkedArtifact parses a public look-up link, as `mir assert` prints it. Other words may follow the link.
 func linkedArtifact(text string) (*artifact, error) {
 	address := text
@@ -131,8 +137,11 @@ func linkedArtifact(text string) (*artifact, error) {
 		address = text[:end]
 	}
 	link, err := url.Parse(address)
-	if err != nil || link.Host == "" || link.User != nil { // not shown: it may contain a password
-		return nil, errors.New("this is not a look-up link: it has no host, or it has a user name before the host")
+	if err != nil || link.Host == "" { // not shown: it may contain a password
+		return nil, errors.New("this is not a look-up link: it is malformed, or has no host")
+	}
+	if link.User != nil {
+		return nil, errUserInLink
 	}
 	hash, ok := hashArgument(link.Query().Get("hash"))
 	if parts := sharePath.FindStringSubmatch(link.Path); parts != nil && !ok {
