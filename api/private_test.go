@@ -3,11 +3,14 @@ package api_test
 import (
 	"crypto/ed25519"
 	"encoding/base64"
+	"encoding/hex"
+	"errors"
 	"strings"
 	"testing"
 
 	"mirnode/client"
 	"mirnode/protocol"
+	"mirnode/translog"
 )
 
 // chooses sets the visibility of the seller's future events.
@@ -64,6 +67,41 @@ func TestPrivateEventsAndSwitching(t *testing.T) {
 	answered(t, "another issuer", buyer.send(t, "GET", "/events/"+sent.ClaimID, ""), 404)
 	if list := buyer.send(t, "GET", "/events", "").Body.String(); strings.Contains(list, sent.ClaimID) {
 		t.Errorf("the domain's next owner lists it: %s", list)
+	}
+}
+
+func TestAListOfPrivateEventsSharesAnEntry(t *testing.T) {
+	f := newFixture(t, unlimited)
+	shop := f.partner(t, "boots.example")
+	shop.chooses(t, "private")
+	var rows []string
+	for _, user := range []string{"1", "2", "3", "1"} {
+		rows = append(rows, event(user, "account.created", at))
+	}
+	check := func(what string, event client.PrivateEvent, index uint64) {
+		t.Helper()
+		claim, claimErr := protocol.ParseClaim(event.Claim)
+		salt, saltErr := hex.DecodeString(event.Salt)
+		receipt, receiptErr := translog.ParseReceipt([]byte(event.Receipt))
+		entry, entryErr := protocol.ParseEntry(receipt.Entry)
+		if err := errors.Join(claimErr, saltErr, receiptErr, entryErr); err != nil {
+			t.Fatalf("%s: %v", what, err)
+		}
+		err := translog.CheckCommitment(entry.Record, protocol.Commitment(salt, claim.RecordHash()), event.List)
+		if err != nil || event.List == nil || event.List.Index != index || event.List.Size != 3 {
+			t.Errorf("%s has the path %+v, %v, want a valid one for index %d of 3", what, event.List, err, index)
+		}
+	}
+	list := "[" + strings.Join(rows, ",") + "]"
+	for _, what := range []string{"a new row", "a known row"} {
+		for i, result := range decoded[struct{ Results []client.PrivateEvent }](t, shop.post(t, "/events", list)).Results {
+			check(what, result, uint64(i%3))
+			check("a shown event", decoded[client.PrivateEvent](t, shop.send(t, "GET", "/events/"+result.ClaimID, "")), uint64(i%3))
+		}
+	}
+	check("a known event that is sent alone", decoded[client.PrivateEvent](t, shop.post(t, "/events", rows[1])), 1)
+	if body := shop.post(t, "/events?receipts=false", list).Body.String(); strings.Contains(body, `"list"`) {
+		t.Errorf("an answer without receipts has a path: %s", body)
 	}
 }
 

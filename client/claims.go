@@ -11,6 +11,7 @@ import (
 
 	"mirnode/internal/format/reply"
 	"mirnode/protocol"
+	"mirnode/translog"
 )
 
 // Kept describes a claim that a node took from a client.
@@ -29,6 +30,8 @@ type Kept struct {
 	Private bool             `json:"private,omitempty"`
 	Salt    string           `json:"salt,omitempty"`
 	Claim   *json.RawMessage `json:"claim,omitempty"` // exactly as it was signed
+	// List comes with the Receipt of a private event that shares its entry: see [PrivateEvent].
+	List *translog.ListProof `json:"list,omitempty"`
 
 	// Warning is set only by nodes before 1.0, for a new event that may repeat a stored one.
 	Warning string `json:"warning,omitempty"`

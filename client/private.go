@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"encoding/json"
+
+	"mirnode/translog"
 )
 
 // The visibilities of events.
@@ -12,12 +14,15 @@ const (
 )
 
 // PrivateEvent is a private event with all that it takes to verify it offline: the claim has its
-// domain's signature, and the receipt's entry has the protocol.Commitment of the salt and the claim.
+// domain's signature, and [translog.CheckCommitment] compares the receipt's entry with the
+// protocol.Commitment of the salt and the claim.
 type PrivateEvent struct {
 	ClaimID string          `json:"claimId" answer:"required"`
 	Claim   json.RawMessage `json:"claim" answer:"required"`
 	Salt    string          `json:"salt" answer:"required"` // 64 hex digits
 	Receipt string          `json:"receipt" answer:"required"`
+	// List is set if the event shares its entry with the other new events of its request.
+	List *translog.ListProof `json:"list,omitempty"`
 }
 
 // PrivateEvents is a page of the private events of a subject that a person has linked.

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// KindPrivateClaim is the kind of an entry that has the [Commitment] to a private claim, or an encrypted
-// removal of such claims. It has no body in any log and is not [Kind.Known], so mirrors ask for none.
+// KindPrivateClaim is the kind of an entry that has the [Commitment] to a private claim, the Merkle root
+// of several commitments, or an encrypted removal of such claims. It has no body in any log and is not
+// [Kind.Known], so mirrors ask for none.
 const KindPrivateClaim Kind = "private-claim"
 
 // SaltBytes is the length of the random salt of a [Commitment].

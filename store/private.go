@@ -13,12 +13,12 @@ import (
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/privatedb"
 	"mirnode/store/kv"
-	"mirnode/translog"
 )
 
 // A private claim is not a record. It has buckets of its own (package privatedb), no sequence among
 // the records and no index keys, so nothing outside the files private*.go can find, count, follow or mirror it.
-// The local log has only a commitment to it, which the same transaction writes.
+// The local log has only a commitment to it, which the same transaction writes. The new claims of one request
+// share an entry (privateproof.go).
 
 // HeldClaim is a claim that may be private.
 type HeldClaim struct {
@@ -31,8 +31,8 @@ type HeldClaim struct {
 type PrivateResult struct {
 	HeldClaim
 	Duplicate bool // the event was held already, possibly in a claim of another key
-	Receipt   *translog.Receipt
-	Err       error // an *ErasedError, or a fault that concerns only this claim
+	// PrivateProof's Err is an *ErasedError, or a fault that concerns only this claim.
+	PrivateProof
 }
 
 // PrivateTrace names a private event without giving it away, and is enough to erase the event in
@@ -81,7 +81,7 @@ func (s *Store) privateEvents(claims []*protocol.Claim) []privatedb.Event {
 func (s *Store) privateShelf(issuer string) uint64 { return beUint64(s.mark("issuer %s", issuer)) }
 
 // AppendPrivate stores up to MaxBatch verified claims of an issuer as private ones, and returns when
-// they and their commitments in the local log are safe on disk. An event is kept once, whatever key
+// they and their one entry in the local log are safe on disk. An event is kept once, whatever key
 // signs it. The new claims belong to the run, unless that is nil. Errors: ErrInvalid without a local log,
 // and those of CheckRun and AppendClaim.
 func (s *Store) AppendPrivate(
@@ -108,6 +108,7 @@ func (s *Store) AppendPrivate(
 	}
 	shelf, events := s.privateShelf(issuer), s.privateEvents(r.mirrored)
 	earliest, latest := timeSpan(r.mirrored)
+	var list *privatedb.List
 	r.work = func(t *transaction) (refused, failed error) {
 		if err := s.localReady(); err != nil {
 			return err, nil
@@ -124,10 +125,8 @@ func (s *Store) AppendPrivate(
 		}
 		db.Expect(events)
 		db.ExpectNew(shelf, len(items), earliest, latest)
-		for i := range items {
-			if results[i], err = t.appendPrivate(db, shelf, events[i], &items[i]); err != nil {
-				return nil, err
-			}
+		if list, err = t.appendPrivate(db, shelf, events, items, results); err != nil {
+			return nil, err
 		}
 		return nil, t.addClaimsToRun(shelf, run, results)
 	}
@@ -135,7 +134,7 @@ func (s *Store) AppendPrivate(
 	if answer.err != nil {
 		return nil, answer.err
 	}
-	s.provePrivate(context.WithoutCancel(ctx), results, answer.treeAppend)
+	s.proveAppended(context.WithoutCancel(ctx), results, list, answer.treeAppend)
 	return results, nil
 }
 
@@ -148,37 +147,88 @@ func timeSpan(claims []*protocol.Claim) (earliest, latest time.Time) {
 	return slices.MinFunc(claims, byTime).Time(), slices.MaxFunc(claims, byTime).Time()
 }
 
+// appendPrivate stores the new claims of a request under one entry, and fills in all results but for their
+// proofs. It returns the entry's list, which is nil unless several claims are new.
 func (t *transaction) appendPrivate(
-	db privatedb.DB, shelf uint64, event privatedb.Event, i *item,
-) (PrivateResult, error) {
-	if known := t.store.knownPrivate(db, event); known.Duplicate || known.Err != nil {
-		return known, nil //nolint:nilerr // the claim is refused, and the transaction goes on
+	db privatedb.DB, shelf uint64, events []privatedb.Event, items []item, results []PrivateResult,
+) (list *privatedb.List, _ error) {
+	firsts := make(map[privatedb.Event]int, len(items)) // the first item of each new event
+	var commitments [][32]byte
+	for i := range items {
+		if _, repeated := firsts[events[i]]; repeated {
+			results[i] = PrivateResult{Duplicate: true}
+			continue
+		}
+		if results[i] = t.refusePrivate(db, events[i], &items[i]); results[i].Duplicate || results[i].Err != nil {
+			continue
+		}
+		firsts[events[i]] = i
+		results[i].HeldClaim = HeldClaim{Record: items[i].record, Salt: make([]byte, protocol.SaltBytes)}
+		_, _ = rand.Read(results[i].Salt) // never fails
+		commitments = append(commitments, results[i].commitment())
 	}
-	if erased := t.erasedEvent(i.parsed); erased != nil {
-		return PrivateResult{Err: erased}, nil //nolint:nilerr // the claim is refused, and the transaction goes on
+	if len(commitments) == 0 {
+		return nil, nil
 	}
-	held := HeldClaim{Record: i.record, Salt: make([]byte, protocol.SaltBytes)}
-	_, _ = rand.Read(held.Salt) // never fails
-	p, err := t.appendEntry(protocol.KindPrivateClaim, protocol.Commitment(held.Salt, held.RecordHash))
+	list, at, err := t.logPrivate(db, commitments)
 	if err != nil {
-		return PrivateResult{}, err
+		return nil, err
 	}
-	envelope.SetIngested(i.envelope, t.ingested)
-	envelope.SetPosition(i.envelope, p)
-	held.IngestedAt, held.Positions = t.time(), []LogPosition{t.store.logs.exportedPosition(p)}
-	held.Seq, err = db.Put(shelf, event, &held.Record, held.Salt, i.envelope)
-	return PrivateResult{HeldClaim: held}, err
+	for i := range items {
+		result, encoded := &results[i], items[i].envelope
+		switch first, isNew := firsts[events[i]]; {
+		case !isNew, result.Err != nil:
+		case first != i:
+			result.HeldClaim = results[first].HeldClaim
+		default:
+			envelope.SetIngested(encoded, t.ingested)
+			envelope.SetPosition(encoded, at)
+			result.IngestedAt, result.Positions = t.time(), []LogPosition{t.store.logs.exportedPosition(at)}
+			if result.Seq, err = db.Put(shelf, events[i], &result.Record, result.Salt, encoded); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return list, nil
 }
 
-func (s *Store) knownPrivate(db privatedb.DB, event privatedb.Event) PrivateResult {
+// refusePrivate returns the answer to a claim whose event is held or erased, and otherwise the zero value.
+func (t *transaction) refusePrivate(db privatedb.DB, event privatedb.Event, i *item) PrivateResult {
+	result := t.store.knownPrivate(db, event)
+	if result.Duplicate || result.Err != nil {
+		return result
+	}
+	if erased := t.erasedEvent(i.parsed); erased != nil {
+		result.Err = erased
+	}
+	return result
+}
+
+// logPrivate appends the entry of the claims that are stored next. It has the commitment of a single claim,
+// or the root of the list of several.
+func (t *transaction) logPrivate(
+	db privatedb.DB, commitments [][32]byte,
+) (list *privatedb.List, at envelope.Position, err error) {
+	if len(commitments) == 1 {
+		at, err = t.appendEntry(protocol.KindPrivateClaim, commitments[0])
+		return nil, at, err
+	}
+	list = db.NewList(commitments)
+	if at, err = t.appendEntry(protocol.KindPrivateClaim, list.Root()); err != nil {
+		return nil, at, err
+	}
+	return list, at, db.PutList(at, list)
+}
+
+func (s *Store) knownPrivate(db privatedb.DB, event privatedb.Event) (result PrivateResult) {
 	switch state := db.State(event); {
 	case state.Erased():
-		return PrivateResult{Err: &ErasedError{Reason: privateReason, At: state.ErasedAt}}
+		result.Err = &ErasedError{Reason: privateReason, At: state.ErasedAt}
 	case state.Held():
 		claim, err := db.Claim(state.Key)
-		return PrivateResult{HeldClaim: s.heldPrivate(claim), Duplicate: err == nil, Err: err}
+		result.HeldClaim, result.Duplicate, result.Err = s.heldPrivate(claim), err == nil, err
 	}
-	return PrivateResult{}
+	return result
 }
 
 func (s *Store) heldPrivate(c *privatedb.Claim) HeldClaim {
@@ -188,44 +238,6 @@ func (s *Store) heldPrivate(c *privatedb.Claim) HeldClaim {
 	held := HeldClaim{Record: c.Record, Salt: c.Salt}
 	held.Positions = []LogPosition{s.logs.exportedPosition(c.First)}
 	return held
-}
-
-// provePrivate adds the receipts. Those of the entries that were just added need no file.
-func (s *Store) provePrivate(ctx context.Context, results []PrivateResult, added *treeAppend) {
-	for i := range results {
-		switch r := &results[i]; {
-		case r.Salt == nil:
-		case r.Duplicate:
-			r.Receipt, r.Err = s.PrivateReceipt(ctx, &r.HeldClaim)
-		default:
-			index := r.Positions[0].Index
-			r.Receipt = &translog.Receipt{
-				Index: index, Entry: r.commitment().Canonical(), Proof: added.Proof(int(index - added.first)),
-				Checkpoint: added.checkpoint.Note,
-			}
-		}
-	}
-}
-
-func (c *HeldClaim) commitment() protocol.Entry {
-	return protocol.Entry{
-		IngestedAt: c.IngestedAt, Kind: protocol.KindPrivateClaim, Record: protocol.Commitment(c.Salt, c.RecordHash),
-	}
-}
-
-// PrivateReceipt proves the commitment of a private claim that this store returned, by the newest
-// checkpoint of the log that has it.
-func (s *Store) PrivateReceipt(ctx context.Context, claim *HeldClaim) (*translog.Receipt, error) {
-	at := claim.Positions[0]
-	log, held := s.logs.find(at.Origin)
-	if !held || s.logs.snapshot(log).checkpoint.Size <= at.Index {
-		return nil, fmt.Errorf("%w: no checkpoint covers the claim yet", ErrNotConfirmed)
-	}
-	receipt, err := s.receipt(ctx, log, at.Index, claim.commitment())
-	if err != nil {
-		return nil, err
-	}
-	return &receipt, nil
 }
 
 // viewPrivate calls read unless the store has never had a private claim.

@@ -60,11 +60,7 @@ func TestPrivateClaims(t *testing.T) {
 	}
 	held, err := s.PrivateClaim(ctx, "shop", first.IDHash)
 	must(err)
-	receipt, err := s.PrivateReceipt(ctx, &held)
-	must(err)
-	if entry, _ := protocol.ParseEntry(receipt.Entry); entry.Kind.Known() || entry.Record != protocol.Commitment(first.Salt, first.RecordHash) {
-		t.Errorf("the entry: %+v", entry)
-	}
+	wantProof(t, held, s.ProvePrivate(ctx, held)[0], 0, 6)
 
 	list := func(issuer string, q store.Query) (ids []string) {
 		t.Helper()

@@ -192,7 +192,7 @@ func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased
 			if err != nil {
 				return nil, err
 			}
-			db.Expect(events)
+			db.ExpectErasures(events)
 			deleted = 0
 			for _, trace := range batch {
 				count, err := t.erasePrivate(db, trace)

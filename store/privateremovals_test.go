@@ -96,15 +96,15 @@ func TestARemovalIsLoggedOnceAndBeforeFurtherEvents(t *testing.T) {
 	succeed(t, s.LogRemovals(ctx), s.Close())
 	closed = nil
 	s = open(t, dir, options)
-	wantSize("after an undo while it was closed", 2)
+	wantSize("after an undo while it was closed", 1)
 
 	results, err := s.AppendPrivate(ctx, "shop", run, purchases(t, 1))
-	if err != nil || results[0].Receipt.Index != 3 {
-		t.Fatalf("the next event gives %+v, %v, want the index 3, behind the undo", results, err)
+	if err != nil || results[0].Receipt.Index != 2 {
+		t.Fatalf("the next event gives %+v, %v, want the index 2, behind the undo", results, err)
 	}
 	if removed, err := s.RepeatUndo(ctx, trace); err != nil || removed != 0 {
 		t.Errorf("repeating the undo removes %d later events, %v, want none", removed, err)
 	}
 	succeed(t, s.LogRemovals(ctx))
-	wantSize("after the undo was repeated", 4)
+	wantSize("after the undo was repeated", 3)
 }

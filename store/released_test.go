@@ -100,9 +100,11 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 		return
 	}
 	private := claimsIn(t, "3bf0a541", "private.txt")[0]
-	if held, err := s.PrivateClaim(t.Context(), "shop", private.SigHash()); err != nil || !bytes.Equal(held.Raw, private.Raw()) {
-		t.Errorf("the private claim: %+v, %v", held, err)
+	held, err := s.PrivateClaim(t.Context(), "shop", private.SigHash())
+	if err != nil || !bytes.Equal(held.Raw, private.Raw()) {
+		t.Fatalf("the private claim: %+v, %v", held, err)
 	}
+	wantProof(t, held, s.ProvePrivate(t.Context(), held)[0], 0, 1)
 	if found, err := s.Declarations(t.Context(), protocol.KindKeyRevocation, "a.example", 0, 9); err != nil || len(found) != 1 {
 		t.Errorf("the key's revocation: %v, %v", found, err)
 	}

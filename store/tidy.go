@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/privatedb"
 	"mirnode/store/internal/salvage"
 )
 
@@ -24,7 +25,12 @@ func Tidy(dir string) error {
 	if err != nil {
 		return err
 	}
-	return changeLog(path, (*logdb.File).Tidy)
+	return changeLog(path, func(db *logdb.File) error {
+		if err := db.Tidy(); err != nil {
+			return err
+		}
+		return db.RewriteEach(privatedb.ClaimsBucket, privatedb.Repack)
+	})
 }
 
 // removeDamagedPages salvages a log.db that is not open, which finds the records that such pages hide. It

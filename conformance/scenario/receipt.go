@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -13,7 +14,10 @@ import (
 type receiptArgs struct {
 	logArgs
 	// The text of the receipt.
-	Receipt string `json:"receipt"`
+	Receipt string `json:"receipt,omitzero"`
+	// The text of an answer with a private event, instead of "receipt". The entry of its receipt must
+	// commit to its claim.
+	Event string `json:"event,omitzero"`
 	// The expected record hash in hex. By default, any record is accepted.
 	Record string `json:"record,omitzero"`
 	// Creates an invalid copy of the receipt instead of verifying it. The value says what to
@@ -29,6 +33,13 @@ func receipt(ctx context.Context, p *play, args *receiptArgs) error {
 	if err != nil {
 		return err
 	}
+	var event privateEvent
+	if args.Event != "" {
+		if err := json.Unmarshal([]byte(args.Event), &event); err != nil {
+			return fmt.Errorf("the answer is not a private event: %w", err)
+		}
+		args.Receipt = event.Receipt
+	}
 	r, err := logread.ParseReceipt([]byte(args.Receipt))
 	if err != nil {
 		return err
@@ -39,6 +50,11 @@ func receipt(ctx context.Context, p *play, args *receiptArgs) error {
 	}
 	if got := fmt.Sprintf("%x", e.Record); args.Record != "" && got != args.Record {
 		return fmt.Errorf("the receipt is about the record %s instead of %s", got, args.Record)
+	}
+	if args.Event != "" {
+		if err := event.checkIn(e.Record); err != nil {
+			return err
+		}
 	}
 	if args.Tamper != "" {
 		if err := p.makeFalse(args, key); err != nil {

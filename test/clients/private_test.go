@@ -98,6 +98,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 	for _, file := range [][2]string{
 		{"ACCEPT", shown},
 		{"REJECT", strings.Replace(shown, event.Salt, strings.Repeat("0", 64), 1)},
+		{"REJECT", strings.Replace(shown, `"list"`, `"dropped"`, 1)},
 		{"REJECT", strings.Replace(shown, "slipper", "sneaker", 1)},
 	} {
 		write("event.json", file[1])

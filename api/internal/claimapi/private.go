@@ -2,8 +2,10 @@ package claimapi
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/hex"
 	"net/http"
+	"strconv"
 
 	"github.com/gin-gonic/gin"
 
@@ -15,6 +17,7 @@ import (
 	"mirnode/internal/serving/trust/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
+	"mirnode/translog"
 )
 
 // showEvent is GET /events/{claimId}: one of the issuer's private events, with its receipt.
@@ -74,7 +77,7 @@ func (a *API) appendOwnPage(ctx context.Context, b []byte, issuer string, query 
 }
 
 // appendPrivate appends the members that the answer to a private event has besides the usual ones. A
-// receipt comes with the claim and the salt, since it proves nothing without them.
+// receipt comes with the claim, the salt and any path, since it proves nothing without them.
 func appendPrivate(b []byte, item *intake.Item, withReceipt bool) []byte {
 	if item.Salt == nil {
 		return b
@@ -83,5 +86,23 @@ func appendPrivate(b []byte, item *intake.Item, withReceipt bool) []byte {
 		return b
 	}
 	b = hex.AppendEncode(append(b, `,"salt":"`...), item.Salt)
-	return append(append(b, `","claim":`...), item.Record.Raw...)
+	b = appendListProof(append(b, '"'), item.List)
+	return append(append(b, `,"claim":`...), item.Record.Raw...)
+}
+
+// appendListProof appends the member list, unless the proof is nil.
+func appendListProof(b []byte, proof *translog.ListProof) []byte {
+	if proof == nil {
+		return b
+	}
+	b = strconv.AppendUint(append(b, `,"list":{"index":`...), proof.Index, 10)
+	b = strconv.AppendUint(append(b, `,"size":`...), proof.Size, 10)
+	b = append(b, `,"hashes":[`...)
+	for i, hash := range proof.Hashes {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = append(base64.StdEncoding.AppendEncode(append(b, '"'), hash), '"')
+	}
+	return append(b, "]}"...)
 }

@@ -37,6 +37,7 @@ const ANSWER_MEMBERS = new Set([
   "claim",
   "coverage",
   "salt",
+  "list",
   "receipt",
 ]);
 

@@ -49,7 +49,7 @@ type Document struct {
 // answerMembers are those of a node's answers about one claim or one private event.
 var answerMembers = []string{
 	"claimId", "sigHash", "ingestedAt", "ageAtIngestSeconds", "verified", "places", "fresh", "loggedAt", "key",
-	"fetched", "private", "claim", "coverage", "salt", "receipt",
+	"fetched", "private", "claim", "coverage", "salt", "list", "receipt",
 }
 
 // space is the white space of JSON.

@@ -60,6 +60,8 @@ var (
 	ErasedTimesBucket = []byte("erased times")
 	// private removals: see privateremovals.go in package store.
 	PrivateRemovalsBucket = []byte("private removals")
+	// private lists: see package privatedb.
+	PrivateListsBucket = []byte("private lists")
 
 	// teamBuckets have what only an issuer's team sees. Each value has a checksum, and a bucket's
 	// sequence is the number of its keys.
@@ -108,7 +110,7 @@ func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, nu
 // format is the history of log.db: docs/spec/storage.md says which release wrote each version.
 var format = dbfile.Format{First: 3, Steps: []dbfile.Step{
 	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims, addChecksums, sealOlder,
-	addRemovals,
+	addRemovals, addLists,
 }}
 
 func createBuckets(tx kv.Tx) error {
@@ -154,6 +156,13 @@ func addRemovals(tx kv.Tx) error {
 		return err
 	}
 	_, err := tx.CreateBucket(PrivateRemovalsBucket)
+	return err
+}
+
+// addLists is the step to version 11 of log.db. It converts nothing, but earlier programs must refuse the
+// file, because they could not prove the private claims that share an entry.
+func addLists(tx kv.Tx) error {
+	_, err := tx.CreateBucket(PrivateListsBucket)
 	return err
 }
 

@@ -5,14 +5,13 @@ import (
 	"encoding/binary"
 
 	"mirnode/store/internal/envelope"
-	"mirnode/store/internal/privatedb"
 	"mirnode/store/kv"
 )
 
 // rewriteBytes is how much one transaction of Tidy reads.
 const rewriteBytes = 4 << 20
 
-// Tidy packs the claims that a salvaged file has stored as text. It also moves mended records
+// Tidy packs the public claims that a salvaged file has stored as text. It also moves mended records
 // back to their places, whose damaged bytes could otherwise outlive an erasure. It leaves records that
 // are still damaged as they are.
 //
@@ -22,16 +21,12 @@ func (l *File) Tidy() error {
 	if err := l.Write(returnMended); err != nil {
 		return err
 	}
-	err := l.rewriteEach(RecordsBucket, func(key, value []byte) []byte {
+	return l.RewriteEach(RecordsBucket, func(key, value []byte) []byte {
 		if len(key) != 8 {
 			return nil
 		}
 		return envelope.Repack(binary.BigEndian.Uint64(key), value)
 	})
-	if err != nil {
-		return err
-	}
-	return l.rewriteEach(privatedb.ClaimsBucket, privatedb.Repack)
 }
 
 // returnMended moves each mended envelope to the records.
@@ -56,8 +51,8 @@ func returnMended(tx kv.Tx) error {
 	return nil
 }
 
-// rewriteEach replaces each value of a bucket for which change returns a new one.
-func (l *File) rewriteEach(name []byte, change func(key, value []byte) []byte) error {
+// RewriteEach replaces each value of a bucket for which change returns a new one. The rules of [File.Tidy] apply.
+func (l *File) RewriteEach(name []byte, change func(key, value []byte) []byte) error {
 	for next := []byte{0}; next != nil; {
 		var keys, values [][]byte
 		err := l.Read(func(tx kv.Tx) error {

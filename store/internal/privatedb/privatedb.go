@@ -5,11 +5,15 @@
 //	private claims  shelf (8), time and sequence (16) → salt (32), the claim in its envelope
 //	private events  [Event] (32) → 1 and the claim's key; or 2, the time of its erasure (8), its domain
 //	private ids     the first 16 bytes of a sigHash → Event
+//	private lists   1, the number of a log (4), an index (8) → the first claim's sequence (8), the leaves
+//	                2 and the same → how many of these claims are held (8)
 //	private runs    shelf (8), the complement of a sequence (8) → see [Part]
 //
 // A shelf is a keyed hash of an issuer's ID. Time and sequence are an [indexkey.Sort], so an issuer's
 // claims are in the order of every list of claims, newest first. The first private claim creates
 // the first three buckets. Only releases before 1.0 write the last.
+//
+// The rows of a [List] have checksums. A claim with an entry of its own has no such rows.
 //
 // An erased user has an Event whose second half is a fixed mark of the domain. Its value is that of an
 // erased event without a domain. If only the log has told of an erasure, its key may be an [Event.Short].
@@ -30,6 +34,7 @@ import (
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/indexkey"
+	"mirnode/store/internal/logdb"
 	"mirnode/store/internal/removal"
 	"mirnode/store/kv"
 )
@@ -76,7 +81,7 @@ func (e Event) Short() Event {
 }
 
 // DB is the buckets in one transaction.
-type DB struct{ claims, events, ids kv.Bucket }
+type DB struct{ claims, events, ids, lists kv.Bucket }
 
 // Open returns the buckets, if there are any.
 func Open(tx kv.Tx) (db DB, exists bool) {
@@ -84,6 +89,7 @@ func Open(tx kv.Tx) (db DB, exists bool) {
 		return db, false
 	}
 	db.claims, db.ids = tx.Bucket(ClaimsBucket), tx.Bucket(idsBucket)
+	db.lists = tx.Bucket(logdb.PrivateListsBucket)
 	return db, true
 }
 
@@ -92,7 +98,7 @@ func Create(tx kv.Tx) (DB, error) {
 	if db, exists := Open(tx); exists {
 		return db, nil
 	}
-	var db DB
+	db := DB{lists: tx.Bucket(logdb.PrivateListsBucket)}
 	var failed [3]error
 	db.claims, failed[0] = tx.CreateBucket(ClaimsBucket)
 	db.events, failed[1] = tx.CreateBucket(eventsBucket)
@@ -138,7 +144,20 @@ func (db DB) StateByID(sigHash [32]byte) State {
 }
 
 // Expect lets a database server fetch these events, and then their claims, in one round trip each.
-func (db DB) Expect(events []Event) {
+func (db DB) Expect(events []Event) { db.expect(events) }
+
+// ExpectErasures is [DB.Expect] for events that are about to be erased.
+func (db DB) ExpectErasures(events []Event) {
+	var claims []*Claim
+	for _, state := range db.expect(events) {
+		if claim, err := db.Claim(state.Key); err == nil {
+			claims = append(claims, claim)
+		}
+	}
+	db.expectLists(claims)
+}
+
+func (db DB) expect(events []Event) (held []State) {
 	names := make([][]byte, len(events))
 	for i := range events {
 		names[i] = events[i][:]
@@ -148,7 +167,7 @@ func (db DB) Expect(events []Event) {
 	for i, event := range events {
 		states[i] = db.State(event)
 	}
-	db.ExpectHeld(states)
+	return db.ExpectHeld(states)
 }
 
 // ExpectHeld returns the states of those events that are held, and lets a database server fetch
@@ -354,12 +373,15 @@ func (db DB) ExpectNew(shelf uint64, count int, earliest, latest time.Time) {
 func (db DB) Remove(keys []indexkey.Key) (removed int, _ error) {
 	db.ExpectClaims(keys)
 	var readable []indexkey.Key
+	var claims []*Claim
 	var ids [][]byte
 	for _, key := range keys {
 		if claim, err := db.Claim(key); err == nil {
 			readable, ids = append(readable, key), append(ids, claim.IDHash[:markBytes])
+			claims = append(claims, claim)
 		}
 	}
+	db.expectLists(claims)
 	kv.Expect(db.ids, ids...)
 	events := make([][]byte, len(ids))
 	for i, id := range ids {
@@ -367,7 +389,10 @@ func (db DB) Remove(keys []indexkey.Key) (removed int, _ error) {
 	}
 	kv.Expect(db.events, events...)
 	for i, key := range readable {
-		err := errors.Join(db.claims.Delete(key.AppendTo(nil)), db.ids.Delete(ids[i]), db.events.Delete(events[i]))
+		err := errors.Join(
+			db.claims.Delete(key.AppendTo(nil)), db.ids.Delete(ids[i]), db.events.Delete(events[i]),
+			db.leaveList(claims[i].First),
+		)
 		if err != nil {
 			return 0, err
 		}
@@ -378,6 +403,11 @@ func (db DB) Remove(keys []indexkey.Key) (removed int, _ error) {
 // Erase deletes an event's claim, if it has one, and marks the event as erased.
 func (db DB) Erase(s State, domain string, at time.Time) error {
 	if s.Held() {
+		if claim, err := db.Claim(s.Key); err == nil { // a damaged claim does not name its list, which then stays
+			if err := db.leaveList(claim.First); err != nil {
+				return err
+			}
+		}
 		if err := db.claims.Delete(s.Key.AppendTo(nil)); err != nil {
 			return err
 		}
@@ -386,13 +416,19 @@ func (db DB) Erase(s State, domain string, at time.Time) error {
 	return db.events.Put(s.Event[:], append(value, domain...))
 }
 
-// CountDamaged reads every claim, and returns how many are damaged.
+// CountDamaged reads every claim, and returns how many are damaged or belong to a list whose leaves are.
 func (db DB) CountDamaged() (damaged int) {
+	var lists map[string]bool
+	if db.lists != nil { // a backup is checked in the version that it has
+		lists = db.damagedLists()
+	}
 	cursor := db.claims.Cursor()
 	for key, value := cursor.First(); key != nil; key, value = cursor.Next() {
 		if len(key) != indexkey.Bytes {
 			damaged++
-		} else if _, err := Decode(indexkey.Parse(key), value); err != nil {
+			continue
+		}
+		if claim, err := Decode(indexkey.Parse(key), value); err != nil || lists[string(listKey(leavesRow, claim.First))] {
 			damaged++
 		}
 	}

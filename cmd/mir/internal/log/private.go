@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/reading/keyend"
 	"mirnode/protocol"
+	"mirnode/translog"
 	"mirnode/verifier"
 )
 
@@ -133,7 +134,7 @@ func (r *eventReport) eventPage(out io.Writer, name string) *cli.Page {
 }
 
 // checkAbout returns a *cli.Rejection unless an entry is about a claim. The entry of a private claim
-// needs the salt from the JSON document that has the receipt.
+// needs the salt and any path from the JSON document that has the receipt.
 func checkAbout(entry protocol.Entry, claim *protocol.Claim, document []byte) error {
 	const other = "the receipt is valid, but it is not about this claim"
 	if entry.Kind != protocol.KindPrivateClaim {
@@ -155,8 +156,11 @@ func checkAbout(entry protocol.Entry, claim *protocol.Claim, document []byte) er
 			Hint: "Use the whole file that `mir events show` writes.",
 		}
 	}
-	if entry.Record != protocol.Commitment(salt, claim.RecordHash()) {
-		return &cli.Rejection{Fault: "claim", Message: other, Hint: "The claim or the salt is not the original one."}
+	if translog.CheckCommitment(entry.Record, protocol.Commitment(salt, claim.RecordHash()), event.List) != nil {
+		return &cli.Rejection{
+			Fault: "claim", Message: other,
+			Hint: "The claim or the salt is not the original one, or the member list has been changed or left out.",
+		}
 	}
 	return nil
 }

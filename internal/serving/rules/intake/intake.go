@@ -142,6 +142,8 @@ type Item struct {
 	Duplicate bool              // the claim had been stored before
 	Receipt   *translog.Receipt // nil at a node without a local log; see also Sender.NoReceipts
 	Salt      []byte            // of a private event's commitment; nil for a public claim
+	// List comes with the Receipt of a private event that shares its entry with others.
+	List *translog.ListProof
 	// Key is set for a claim that was already known, since its key may have ended after it was verified,
 	// and for a new one whose key has been reported as stolen.
 	Key client.ClaimKey
@@ -176,7 +178,7 @@ func (in *Intake) AcceptBatch(ctx context.Context, from Sender, items []Item) {
 	for i := range items {
 		if item, first := &items[i], items[i].Repeats; first != nil {
 			item.Err, item.Record, item.Receipt, item.Duplicate = first.Err, first.Record, first.Receipt, true
-			item.Key, item.Salt = first.Key, first.Salt
+			item.Key, item.Salt, item.List = first.Key, first.Salt, first.List
 		}
 	}
 }

@@ -19,7 +19,8 @@ func (r *request) appendPrivate(ctx context.Context, items []*Item, claims []sto
 		if item.Err = err; err == nil {
 			result := &results[i]
 			item.Err, item.Duplicate = result.Err, result.Duplicate
-			item.Record, item.Salt, item.Receipt = result.Record, result.Salt, result.Receipt
+			item.Record, item.Salt = result.Record, result.Salt
+			item.Receipt, item.List = result.Receipt, result.List
 		}
 		if item.Err == nil && !item.Duplicate {
 			stored++

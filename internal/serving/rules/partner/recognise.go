@@ -25,7 +25,7 @@ type Claims interface {
 	FindPrivate(ctx context.Context, events []store.Event) ([]store.PrivateResult, error)
 	ReadPasts(ctx context.Context, pasts []*store.Past) error
 	ErasedEvents(ctx context.Context, events []store.Event) ([]*store.ErasedError, error)
-	PrivateReceipt(ctx context.Context, claim *store.HeldClaim) (*translog.Receipt, error)
+	ProvePrivate(ctx context.Context, claims ...store.HeldClaim) []store.PrivateProof
 	LogReceipt(ctx context.Context, recordHash [32]byte) (translog.Receipt, error)
 }
 

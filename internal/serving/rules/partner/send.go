@@ -184,9 +184,7 @@ func (e *Events) describeKnown(ctx context.Context, items []intake.Item, receipt
 		return nil
 	}
 	if receipts {
-		for _, item := range known {
-			item.Receipt, item.Err = e.receiptOf(ctx, item)
-		}
+		e.prove(ctx, known)
 	}
 	return e.Intake.KeyHistory.Read(ctx, func(keys *keyhistory.Reader) error {
 		for _, item := range known {
@@ -196,11 +194,25 @@ func (e *Events) describeKnown(ctx context.Context, items []intake.Item, receipt
 	})
 }
 
-// receiptOf returns nil for a public claim that no log under a checkpoint has.
-func (e *Events) receiptOf(ctx context.Context, item *intake.Item) (*translog.Receipt, error) {
-	if item.Salt != nil {
-		return e.Claims.PrivateReceipt(ctx, &store.HeldClaim{Record: item.Record, Salt: item.Salt})
+// prove adds the receipts to known events. The private ones are proved together, since they may share entries.
+func (e *Events) prove(ctx context.Context, known []*intake.Item) {
+	var private []*intake.Item
+	var claims []store.HeldClaim
+	for _, item := range known {
+		if item.Salt == nil {
+			item.Receipt, item.Err = e.publicReceipt(ctx, item)
+			continue
+		}
+		private = append(private, item)
+		claims = append(claims, store.HeldClaim{Record: item.Record, Salt: item.Salt})
 	}
+	for i, proof := range e.Claims.ProvePrivate(ctx, claims...) {
+		private[i].Receipt, private[i].List, private[i].Err = proof.Receipt, proof.List, proof.Err
+	}
+}
+
+// publicReceipt returns nil for a claim that no log under a checkpoint has.
+func (e *Events) publicReceipt(ctx context.Context, item *intake.Item) (*translog.Receipt, error) {
 	receipt, err := e.Claims.LogReceipt(ctx, item.Record.RecordHash)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil

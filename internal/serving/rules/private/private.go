@@ -74,7 +74,7 @@ func (e *Events) Show(ctx context.Context, scope Scope, sigHash [32]byte) (*clie
 	if scope.Subject != "" && (claim.Subject != scope.Subject || claim.Host() != scope.Domain) {
 		return nil, errUnknown
 	}
-	return e.prove(ctx, &held)
+	return provenEvent(&held, e.Store.ProvePrivate(ctx, held)[0])
 }
 
 // find returns one of an issuer's private events, or store.ErrNotFound.
@@ -87,14 +87,13 @@ func (e *Events) find(ctx context.Context, issuer string, sigHash [32]byte) (sto
 	return store.HeldClaim{}, store.ErrNotFound
 }
 
-func (e *Events) prove(ctx context.Context, held *store.HeldClaim) (*client.PrivateEvent, error) {
-	receipt, err := e.Store.PrivateReceipt(ctx, held)
-	if err != nil {
-		return nil, err
+func provenEvent(held *store.HeldClaim, proof store.PrivateProof) (*client.PrivateEvent, error) {
+	if proof.Err != nil {
+		return nil, proof.Err
 	}
 	return &client.PrivateEvent{
 		ClaimID: claimID(held.IDHash), Claim: held.Raw, Salt: hex.EncodeToString(held.Salt),
-		Receipt: string(receipt.Marshal()),
+		List: proof.List, Receipt: string(proof.Receipt.Marshal()),
 	}, nil
 }
 
@@ -118,8 +117,8 @@ func (e *Events) About(ctx context.Context, scope Scope, cursor string, limit in
 	if next != "" {
 		page.NextCursor = &next
 	}
-	for i := range claims {
-		event, err := e.prove(ctx, &claims[i])
+	for i, proof := range e.Store.ProvePrivate(ctx, claims...) {
+		event, err := provenEvent(&claims[i], proof)
 		if err != nil {
 			return nil, err
 		}
