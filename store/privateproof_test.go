@@ -114,10 +114,17 @@ func TestTheNewClaimsOfARequestShareAnEntry(t *testing.T) {
 func TestAVersion10StoreGetsLists(t *testing.T) {
 	ctx, dir, options := t.Context(), t.TempDir(), withLog(store.Options{})
 	s := open(t, dir, options)
-	old, err := s.AppendPrivate(ctx, "shop", nil, purchases(t, 1))
+	run := runOf(s, store.EventsRun, "nightly")
+	old, err := s.AppendPrivate(ctx, "shop", run, purchases(t, 1))
 	succeed(t, err, s.Close())
 	changeLogDB(t, dir, func(tx kv.Tx) error {
-		return tx.Bucket([]byte("meta")).Put([]byte("version"), binary.BigEndian.AppendUint64(nil, 10))
+		ids := tx.Bucket([]byte("private ids"))
+		key, event := ids.Cursor().First()
+		key, event = bytes.Clone(key), bytes.Clone(event)
+		return errors.Join(
+			ids.Delete(key), ids.Put(key[1:], event),
+			tx.Bucket([]byte("meta")).Put([]byte("version"), binary.BigEndian.AppendUint64(nil, 10)),
+		)
 	})
 
 	s = open(t, dir, options)
@@ -126,6 +133,33 @@ func TestAVersion10StoreGetsLists(t *testing.T) {
 	wantProof(t, old[0].HeldClaim, results[0].PrivateProof, 0, 1)
 	wantProof(t, results[2].HeldClaim, results[2].PrivateProof, 1, 2)
 	succeed(t, only(s.PrivateClaim(ctx, "shop", old[0].IDHash)), s.Check(ctx))
+
+	undo, err := s.TraceUndo(ctx, "shop", run.ID)
+	succeed(t, err, only(s.RepeatUndo(ctx, undo)), s.Close())
+	for _, bucket := range []string{"private claims", "private events", "private ids"} {
+		if rows := rowsIn(t, dir, bucket); rows != 2 {
+			t.Errorf("after the undo of the older claim, %s has %d rows, want 2", bucket, rows)
+		}
+	}
+}
+
+func TestPrivateClaimsAreFoundInEverySegmentOfTheIDs(t *testing.T) {
+	const turn, round = 4096, 256 * 4096
+	ctx, dir, options := t.Context(), t.TempDir(), withLog(store.Options{})
+	var stored []store.PrivateResult
+	for i, next := range []uint64{turn - 2, round - turn - 2, round - 2, 20*round + 7*turn, 0} {
+		s := open(t, dir, options)
+		results, err := s.AppendPrivate(ctx, "shop", nil, purchases(t, numbersFrom(3*i, 3)...))
+		succeed(t, err)
+		stored = append(stored, results...)
+		for _, result := range stored {
+			if held, err := s.PrivateClaim(ctx, "shop", result.IDHash); err != nil || held.Seq != result.Seq {
+				t.Errorf("after %d lists, the look-up of claim %d gives claim %d, %v", i+1, result.Seq, held.Seq, err)
+			}
+		}
+		succeed(t, s.Close())
+		changeLogDB(t, dir, func(tx kv.Tx) error { return tx.Bucket([]byte("private claims")).SetSequence(next) })
+	}
 }
 
 func TestDamagedLeavesOfAList(t *testing.T) {

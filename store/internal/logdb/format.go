@@ -160,7 +160,7 @@ func addRemovals(tx kv.Tx) error {
 }
 
 // addLists is the step to version 11 of log.db. It converts nothing, but earlier programs must refuse the
-// file, because they could not prove the private claims that share an entry.
+// file, because they could neither prove the private claims that share an entry, nor find new ones by ID.
 func addLists(tx kv.Tx) error {
 	_, err := tx.CreateBucket(PrivateListsBucket)
 	return err

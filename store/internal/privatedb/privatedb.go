@@ -4,7 +4,7 @@
 //
 //	private claims  shelf (8), time and sequence (16) → salt (32), the claim in its envelope
 //	private events  [Event] (32) → 1 and the claim's key; or 2, the time of its erasure (8), its domain
-//	private ids     the first 16 bytes of a sigHash → Event
+//	private ids     a segment (1, absent before version 11), the first 16 bytes of a sigHash → Event
 //	private lists   1, the number of a log (4), an index (8) → the first claim's sequence (8), the leaves
 //	                2 and the same → how many of these claims are held (8)
 //	private runs    shelf (8), the complement of a sequence (8) → see [Part]
@@ -134,14 +134,6 @@ func decodeState(event Event, value []byte) State {
 
 // State returns the state of an event.
 func (db DB) State(event Event) State { return decodeState(event, db.events.Get(event[:])) }
-
-// StateByID returns the state of the event whose claim has, or had, this sigHash.
-func (db DB) StateByID(sigHash [32]byte) State {
-	if event := db.ids.Get(sigHash[:markBytes]); len(event) == len(Event{}) {
-		return db.State(Event(event))
-	}
-	return State{}
-}
 
 // Expect lets a database server fetch these events, and then their claims, in one round trip each.
 func (db DB) Expect(events []Event) { db.expect(events) }
@@ -342,7 +334,7 @@ func (db DB) Put(shelf uint64, event Event, r *envelope.Record, salt, encoded []
 		db.claims.SetSequence(count),
 		kv.Insert(db.claims, key.AppendTo(nil), slices.Concat(salt, encoded)),
 		db.events.Put(event[:], key.AppendTo([]byte{tagHeld})),
-		db.ids.Put(r.IDHash[:markBytes], event[:]),
+		db.ids.Put(idKey(seq, r.IDHash), event[:]),
 	)
 }
 
@@ -374,15 +366,14 @@ func (db DB) Remove(keys []indexkey.Key) (removed int, _ error) {
 	db.ExpectClaims(keys)
 	var readable []indexkey.Key
 	var claims []*Claim
-	var ids [][]byte
 	for _, key := range keys {
 		if claim, err := db.Claim(key); err == nil {
-			readable, ids = append(readable, key), append(ids, claim.IDHash[:markBytes])
+			readable = append(readable, key)
 			claims = append(claims, claim)
 		}
 	}
 	db.expectLists(claims)
-	kv.Expect(db.ids, ids...)
+	ids := db.idKeysOf(claims)
 	events := make([][]byte, len(ids))
 	for i, id := range ids {
 		events[i] = bytes.Clone(db.ids.Get(id))
