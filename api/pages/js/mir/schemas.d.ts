@@ -1314,6 +1314,7 @@ export interface components {
             /** @description The event is private, so the log holds only a commitment to it */
             private?: boolean;
             salt?: components["schemas"]["Salt"];
+            list?: components["schemas"]["ListProof"];
             claim?: components["schemas"]["Claim"];
             verified: components["schemas"]["Verified"];
             key?: components["schemas"]["ClaimKey"];
@@ -1323,10 +1324,22 @@ export interface components {
             receipt?: components["schemas"]["Receipt"];
         };
         /**
-         * @description 32 random bytes in hex. In a private event's receipt, the entry's `record` is the SHA-256 of
-         *     `mir private claim`, a line feed, these bytes and the claim's record hash.
+         * @description 32 random bytes in hex. A private event's commitment is the SHA-256 of `mir private claim`, a line
+         *     feed, these bytes and the claim's record hash. Without `list`, it is the `record` of the receipt's entry.
          */
         Salt: string;
+        /**
+         * @description The new private events of one request share an entry, whose `record` is the root of an RFC 6962 tree of
+         *     their commitments. This is the path from one event to that root. Keep it with the salt and the receipt.
+         */
+        ListProof: {
+            /** @description The position of the event among the new ones of its request, counting from 0 */
+            index: number;
+            /** @description The number of those events */
+            size: number;
+            /** @description The inclusion proof, with each hash in base64 */
+            hashes: string[];
+        };
         BatchAnswer: {
             results: components["schemas"]["BatchItem"][];
         };
@@ -1339,6 +1352,7 @@ export interface components {
             /** @description The event is private, so the log holds only a commitment to it */
             private?: boolean;
             salt?: components["schemas"]["Salt"];
+            list?: components["schemas"]["ListProof"];
             claim?: components["schemas"]["Claim"];
             key?: components["schemas"]["ClaimKey"];
             receipt?: components["schemas"]["Receipt"];
