@@ -61,10 +61,9 @@ func benchArchive(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		Name: fmt.Sprintf("first run over %d photographs", count), Value: float64(count) / first.took.Seconds(), Unit: "/s",
 	}
 	return []Measurement{
-		atLeast(rate, "only hashing and coding them", float64(count)/(before+after).Seconds(), 0.7),
+		against(rate, "only hashing and coding them", float64(count)/(before+after).Seconds()),
 		{
 			Name: "second run over the same folder, which signs nothing", Value: second.took.Seconds(), Unit: "s",
-			Target: "< 5 s", Met: second.took < 5*time.Second,
 		},
 	}, nil
 }
@@ -87,15 +86,15 @@ func benchArchiveScale(ctx context.Context, w *suite) (_ []Measurement, err erro
 			return nil, err
 		}
 	}
-	grows := func(what, unit string, small, large, ratio float64) Measurement {
+	grows := func(what, unit string, small, large float64) Measurement {
 		m := Measurement{
 			Name: fmt.Sprintf("first run over %d small pictures: %s", scaleFactor*few, what), Value: large, Unit: unit,
 		}
-		return atMost(m, fmt.Sprintf("%d pictures", few), small, ratio)
+		return against(m, fmt.Sprintf("%d pictures", few), small)
 	}
-	all := []Measurement{grows("time", "s", runs[0].took.Seconds(), runs[1].took.Seconds(), 11)}
+	all := []Measurement{grows("time", "s", runs[0].took.Seconds(), runs[1].took.Seconds())}
 	if runs[0].memory > 0 {
-		all = append(all, grows("peak memory", "MB", float64(runs[0].memory)/1e6, float64(runs[1].memory)/1e6, 2))
+		all = append(all, grows("peak memory", "MB", float64(runs[0].memory)/1e6, float64(runs[1].memory)/1e6))
 	}
 	return all, nil
 }

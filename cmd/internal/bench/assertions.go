@@ -36,7 +36,7 @@ func benchAssertions(ctx context.Context, w *suite) (all []Measurement, err erro
 	}
 	all = append(all, Measurement{
 		Name: fmt.Sprintf("assertions made, signed and appended in sixteens, %d", w.Assertions), Value: rate,
-		Unit: "/s", Met: true,
+		Unit: "/s",
 	})
 	node, err := w.startNode(ctx, "assertions")
 	if err != nil {

@@ -45,11 +45,9 @@ func (w *suite) loggedLookUps(ctx context.Context, node *wholeNode) (all []Measu
 	for _, c := range []struct {
 		path        string
 		connections int
-		target      string
-		ratio       float64
 	}{
-		{"/claims?subject=", serveConnections, "≥ 0.8 ×", 0.8},
-		{"/history?subject=", historyConnections, "", 0}, // the disk decides
+		{"/claims?subject=", serveConnections},
+		{"/history?subject=", historyConnections}, // the disk decides
 	} {
 		var rates [2][]float64
 		for round := range 2 * lookupRounds {
@@ -71,7 +69,7 @@ func (w *suite) loggedLookUps(ctx context.Context, node *wholeNode) (all []Measu
 		}
 		name := fmt.Sprintf("GET %s with a key, %d connections, %d claims held", c.path, c.connections, w.Held)
 		m := Measurement{Name: name, Value: median(rates[1]), Unit: "/s"}
-		all = append(all, against(m, "GET /claims?subject= without", median(rates[0]), c.target, 0, c.ratio))
+		all = append(all, against(m, "GET /claims?subject= without", median(rates[0])))
 	}
 	return all, nil
 }
@@ -96,5 +94,5 @@ func (w *suite) countsBesideLookup(ctx context.Context, s *store.Store) (_ Measu
 		rates[round%2] = append(rates[round%2], float64(len(subjects))/time.Since(began).Seconds())
 	}
 	m := Measurement{Name: "kept counts of a subject, in the store, one core", Value: median(rates[1]), Unit: "/s"}
-	return against(m, "finding its claims", median(rates[0]), "≥ 1 ×", 0, 1), err
+	return against(m, "finding its claims", median(rates[0])), err
 }

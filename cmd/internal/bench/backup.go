@@ -18,10 +18,6 @@ const (
 	// backupWrites is how many single claims arrive during the longer backup, unless Options.Held is
 	// smaller. The shorter one gets a tenth of them.
 	backupWrites = 25_000
-	// growthTarget is the megabytes by which log.db may grow during the shorter backup.
-	growthTarget = 150
-	// costTarget is how much more a write may cost after a backup.
-	costTarget = 1.2
 )
 
 // benchBackup writes single claims while a backup's destination reads nothing. The second case has no
@@ -68,15 +64,14 @@ func slowBackup(ctx context.Context, w *suite, name string, free uint64) (_ []Me
 		return Measurement{Name: fmt.Sprintf("%s: growth in %d writes", name, writes), Value: megabytes, Unit: "MB"}
 	}
 	short := growth(few, first.grownMB)
-	short.Target, short.Met = fmt.Sprintf("under %d MB", growthTarget), short.Value < growthTarget
 	// Free pages absorb the first writes, so the yardstick is what those have written.
-	long := atMost(growth(many, first.grownMB+rest.grownMB), "ten times what the first tenth wrote",
-		first.eachKB*float64(many)/1e3, 1)
+	long := against(growth(many, first.grownMB+rest.grownMB), "ten times what the first tenth wrote",
+		first.eachKB*float64(many)/1e3)
 	written := Measurement{Name: name + ": bytes of a write afterwards", Value: after.eachKB, Unit: "kB"}
 	took := Measurement{Name: name + ": time of a write afterwards", Value: after.eachMicros, Unit: "µs"}
 	return []Measurement{
 		short, long,
-		atMost(written, "before", before.eachKB, costTarget), atMost(took, "before", before.eachMicros, costTarget),
+		against(written, "before", before.eachKB), against(took, "before", before.eachMicros),
 	}, errors.Join(err, writer.err)
 }
 

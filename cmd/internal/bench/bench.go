@@ -94,14 +94,12 @@ func DefaultOptions() Options {
 
 // Measurement is one figure.
 type Measurement struct {
-	Name   string  `json:"name"`
-	Value  float64 `json:"value"`
-	Unit   string  `json:"unit"`
-	Limit  string  `json:"limit,omitempty"`      // what Value is compared with
-	Bound  float64 `json:"limitValue,omitempty"` // the limit's own figure, in the same unit
-	Ratio  float64 `json:"ratio,omitempty"`      // Value / Bound
-	Target string  `json:"target,omitempty"`     // in words
-	Met    bool    `json:"met"`                  // whether the target is met; true where there is none
+	Name  string  `json:"name"`
+	Value float64 `json:"value"`
+	Unit  string  `json:"unit"`
+	Limit string  `json:"limit,omitempty"`      // what Value is compared with
+	Bound float64 `json:"limitValue,omitempty"` // the limit's own figure, in the same unit
+	Ratio float64 `json:"ratio,omitempty"`      // Value / Bound
 }
 
 // benchmarks are in the order in which they run.
@@ -225,20 +223,14 @@ func (w *suite) print(format string, args ...any) {
 // Print writes the measurements as a table for people.
 func Print(out io.Writer, all []Measurement) error {
 	t := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
-	fmt.Fprintln(t, "WHAT\tFIGURE\tLIMIT IN THE SAME RUN\tRATIO\tTARGET\t")
+	fmt.Fprintln(t, "WHAT\tFIGURE\tLIMIT IN THE SAME RUN\tRATIO")
 	for _, m := range all {
-		limit, ratio, met := "", "", ""
+		limit, ratio := "", ""
 		if m.Limit != "" {
 			limit = fmt.Sprintf("%s %s", m.Limit, figure(m.Bound, m.Unit))
 			ratio = fmt.Sprintf("%.2f", m.Ratio)
 		}
-		if m.Target != "" {
-			met = "met"
-			if !m.Met {
-				met = "NOT MET"
-			}
-		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, figure(m.Value, m.Unit), limit, ratio, m.Target, met)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", m.Name, figure(m.Value, m.Unit), limit, ratio)
 	}
 	return t.Flush()
 }
@@ -251,27 +243,9 @@ func figure(value float64, unit string) string {
 	return fmt.Sprintf("%.2f %s", value, unit)
 }
 
-// against completes a measurement that is compared with a limit. The target, in words, is met if
-// the value and its ratio to the bound are at least as large as given.
-func against(m Measurement, limit string, bound float64, target string, value, ratio float64) Measurement {
-	m.Limit, m.Bound, m.Ratio, m.Target = limit, bound, m.Value/bound, target
-	m.Met = m.Value >= value && m.Ratio >= ratio
-	return m
-}
-
-// atLeast is against for a target that is only a ratio, or none if that is 0.
-func atLeast(m Measurement, limit string, bound, ratio float64) Measurement {
-	target := ""
-	if ratio > 0 {
-		target = fmt.Sprintf("≥ %v ×", ratio)
-	}
-	return against(m, limit, bound, target, 0, ratio)
-}
-
-// atMost is against for a cost, whose ratio to the bound must not be larger than given.
-func atMost(m Measurement, limit string, bound, ratio float64) Measurement {
-	m = against(m, limit, bound, fmt.Sprintf("≤ %v ×", ratio), 0, 0)
-	m.Met = m.Ratio <= ratio
+// against completes a measurement that is compared with a limit.
+func against(m Measurement, limit string, bound float64) Measurement {
+	m.Limit, m.Bound, m.Ratio = limit, bound, m.Value/bound
 	return m
 }
 

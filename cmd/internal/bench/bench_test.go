@@ -125,6 +125,15 @@ func TestEventsRefusesWhatItCannotMeasure(t *testing.T) {
 	}
 }
 
+func TestPrintShowsFiguresAndRatios(t *testing.T) {
+	var table strings.Builder
+	err := bench.Print(&table, []bench.Measurement{{Name: "reads", Value: 300, Unit: "/s", Limit: "gin", Bound: 150, Ratio: 2}})
+	want := "WHAT   FIGURE  LIMIT IN THE SAME RUN  RATIO\nreads  300 /s  gin 150 /s             2.00\n"
+	if err != nil || table.String() != want {
+		t.Errorf("Print() wrote %q, %v, want %q", &table, err, want)
+	}
+}
+
 func TestUnknownName(t *testing.T) {
 	_, err := bench.Run(t.Context(), bench.Options{Names: []string{"verifi"}})
 	if err == nil || !strings.Contains(err.Error(), "verify") {

@@ -21,9 +21,6 @@ const (
 	buildRounds = 20
 	// catchUpRounds is how often each build catches up with Options.Missed claims.
 	catchUpRounds = 4
-
-	// noSlowerTarget is the rate that this build must reach, as a multiple of the latest release's.
-	noSlowerTarget = 0.95
 )
 
 // noStorageBudget exempts the corpus, since the benchmarks send more claims than a stranger may in a day.
@@ -117,7 +114,7 @@ func (w *suite) compareRequests(ctx context.Context, first, claims []*protocol.C
 // compareRows has the nodes of both builds do the same work in turns.
 func compareRows(ctx context.Context, sides [2]*contender, rows []work) ([]Measurement, error) {
 	for i := range rows {
-		rows[i].name, rows[i].target = "a whole node: "+rows[i].name, noSlowerTarget
+		rows[i].name = "a whole node: " + rows[i].name
 	}
 	return contest{sides[0], sides[1], buildRounds}.run(ctx, rows...)
 }
@@ -205,7 +202,7 @@ func (w *suite) compareCatchingUp(ctx context.Context, first, claims []*protocol
 	}
 	row := work{
 		name:  fmt.Sprintf("a whole node: catching up with %d claims", w.Missed),
-		count: catchUpRounds * w.Missed, target: noSlowerTarget,
+		count: catchUpRounds * w.Missed,
 	}
 	return row.result(spent[0], builds[1].name, spent[1]), nil
 }

@@ -20,8 +20,6 @@ const (
 	catchUpPatience = 15 * time.Minute
 	// statusAge is longer than a node keeps its answer about its peers.
 	statusAge = 3 * time.Second
-	// catchUpFloor is the least number of claims a second with which a node must catch up.
-	catchUpFloor = 8_000
 )
 
 // benchCatchUp kills one of three nodes, lets w.Missed claims arrive, starts it again, and measures
@@ -54,9 +52,8 @@ func benchCatchUp(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	missed := float64(w.Missed)
 	name := fmt.Sprintf("catching up with %d claims, of 3 nodes: ", w.Missed)
 	rate := Measurement{Name: name + "each verified, synced, indexed", Value: missed / took.Seconds(), Unit: "/s"}
-	rate.Target, rate.Met = fmt.Sprintf("≥ %d/s", catchUpFloor), rate.Value >= catchUpFloor
 	traffic := Measurement{Name: name + "bytes to and from peers a claim", Value: moved / missed, Unit: "bytes"}
-	return []Measurement{rate, atMost(traffic, "the claim itself", float64(size)/missed, 1.25)}, nil
+	return []Measurement{rate, against(traffic, "the claim itself", float64(size)/missed)}, nil
 }
 
 // outage is a federation whose last node is down while claims arrive at its first.

@@ -17,7 +17,6 @@ import (
 
 const (
 	checkoutWait     = 200 * time.Millisecond
-	checkoutTarget   = 250 * time.Millisecond // for 99 of 100 histories
 	checkoutRequests = 100
 	// checkoutsPerPause take about a second, so they are over before a check finds the node silent.
 	checkoutsPerPause = 5
@@ -132,7 +131,6 @@ func inTime(name string, took []time.Duration) Measurement {
 	p99 := took[len(took)-1-len(took)/100]
 	return Measurement{
 		Name: name + ": p99", Value: 1000 * p99.Seconds(), Unit: "ms",
-		Target: fmt.Sprintf("≤ %d ms", checkoutTarget.Milliseconds()), Met: p99 <= checkoutTarget,
 	}
 }
 

@@ -25,7 +25,6 @@ type comparison struct {
 	address  string   // the node's
 	requests [][]byte // whole; sent in turn, a like number in each round
 	whole    string   // what each answer contains: one without it does not count
-	target   float64  // of the ratio; 0: none
 }
 
 // compare runs comparisons one after the other.
@@ -78,9 +77,9 @@ func (c comparison) run(ctx context.Context) (_ []Measurement, err error) {
 	}
 	m := Measurement{Name: c.name, Value: median(ours), Unit: "/s"}
 	return []Measurement{
-		atLeast(m, "gin, such answers from memory", median(limit), c.target),
-		{Name: "p50 of these", Value: median(p50), Unit: "ms", Met: true},
-		{Name: "p99 of these", Value: median(p99), Unit: "ms", Met: true},
+		against(m, "gin, such answers from memory", median(limit)),
+		{Name: "p50 of these", Value: median(p50), Unit: "ms"},
+		{Name: "p99 of these", Value: median(p99), Unit: "ms"},
 	}, nil
 }
 

@@ -27,11 +27,10 @@ type step func(ctx context.Context, c *contender, from, to int) error
 
 // work is one row of a contest.
 type work struct {
-	name   string
-	count  int // of its items
-	do     step
-	target float64 // for the ratio of the rates; 0: none
-	busy   bool    // processor times are compared instead of rates
+	name  string
+	count int // of its items
+	do    step
+	busy  bool // processor times are compared instead of rates
 }
 
 // contest has two systems do the same work. They take turns, and each goes first in every second
@@ -91,10 +90,10 @@ func (w work) result(ours cost, other string, theirs cost) Measurement {
 	m, count := Measurement{Name: w.name}, float64(w.count)
 	if w.busy {
 		m.Value, m.Unit = 1e6*ours.busy.Seconds()/count, "µs"
-		return against(m, other, 1e6*theirs.busy.Seconds()/count, "", 0, 0)
+		return against(m, other, 1e6*theirs.busy.Seconds()/count)
 	}
 	m.Value, m.Unit = count/ours.elapsed.Seconds(), "/s"
-	return atLeast(m, other, count/theirs.elapsed.Seconds(), w.target)
+	return against(m, other, count/theirs.elapsed.Seconds())
 }
 
 // ingesting is the step that hands these documents to a system's ingest.

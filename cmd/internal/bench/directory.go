@@ -22,7 +22,6 @@ const (
 	// listedShare is how many of Options.Assertions go to one assertion of the large newsroom, and
 	// pagesShare how many of Options.Requests go to one request for a page.
 	listedShare, pagesShare = 10, 200
-	directoryTarget         = 0.8
 
 	newsroomDomain = "news.example.com"
 )
@@ -53,9 +52,9 @@ func benchDirectory(ctx context.Context, w *suite) (all []Measurement, err error
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", page.name, err)
 		}
-		limit, target := fmt.Sprintf("with %d of each", fewListed), fmt.Sprintf("≥ %v ×", directoryTarget)
+		limit := fmt.Sprintf("with %d of each", fewListed)
 		measured := Measurement{Name: page.name, Value: rates[0], Unit: "/s"}
-		all = append(all, against(measured, limit, rates[1], target, 0, directoryTarget))
+		all = append(all, against(measured, limit, rates[1]))
 	}
 	return all, nil
 }

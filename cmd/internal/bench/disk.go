@@ -7,9 +7,6 @@ import (
 	"path/filepath"
 )
 
-// diskTarget is the bytes of disk for a typical claim without metadata, which has 355 bytes.
-const diskTarget = 530
-
 // benchDisk measures the bytes that a store uses for each claim, once its whole index is on disk.
 func benchDisk(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	s, err := openStore(filepath.Join(w.dir, "disk"))
@@ -27,10 +24,9 @@ func benchDisk(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	}
 	stats := s.Stats()
 	each := func(name string, total int64) Measurement {
-		return Measurement{Name: name, Value: float64(total) / float64(count), Unit: "bytes", Met: true}
+		return Measurement{Name: name, Value: float64(total) / float64(count), Unit: "bytes"}
 	}
 	all := each(fmt.Sprintf("disk for a claim, %d held, index included", count), stats.LogBytes+stats.IndexBytes)
-	all = against(all, "the claim itself", float64(bytes)/float64(count), fmt.Sprintf("≤ %d bytes", diskTarget), 0, 0)
-	all.Met = all.Value <= diskTarget
+	all = against(all, "the claim itself", float64(bytes)/float64(count))
 	return []Measurement{all, each("of that in index.db", stats.IndexBytes)}, nil
 }

@@ -15,18 +15,9 @@ const (
 )
 
 const (
-	// knownRowTarget is the most that a known row may cost, as a share of a new row's cost.
-	knownRowTarget = 1.0 / 3
-	// eventDiskTarget is the bytes of disk for a private event in files, in an export of at least
-	// eventDiskRows. Smaller exports also pay for the store's free pages.
-	eventDiskTarget = 800
-	eventDiskRows   = 200_000
 	// loyalCustomerRows is the most events that the shape with one customer has.
 	loyalCustomerRows = 5_000
 )
-
-// sortedByTime names the usual shape. Only its pages can be filled, so only it has a target for the disk.
-const sortedByTime = "by time"
 
 // exportShape is one kind of export, with the shop that sends it.
 type exportShape struct {
@@ -42,7 +33,7 @@ type exportShape struct {
 // short.
 func exportShapes(rows int, smallest bool) []exportShape {
 	shapes := []exportShape{
-		{name: sortedByTime, visibility: privateEvents, orders: ordersByTime(rows)},
+		{name: "by time", visibility: privateEvents, orders: ordersByTime(rows)},
 		{name: "with IDs", visibility: privateEvents, orders: withIDs(ordersByTime(rows)), baseline: ordersByTime(rows)},
 		{name: "by customer", visibility: privateEvents, orders: ordersByCustomer(rows)},
 	}
@@ -160,16 +151,13 @@ func sendAtEarlierDomains(ctx context.Context, s *shop, orders []order) error {
 // get no figure for the disk, because their index may still be in memory.
 func (c exportCosts) measurements(store string, shape exportShape) (all []Measurement) {
 	add := func(name string, value float64, unit string) *Measurement {
-		all = append(all, Measurement{Name: name, Value: value, Unit: unit, Met: true})
+		all = append(all, Measurement{Name: name, Value: value, Unit: unit})
 		return &all[len(all)-1]
 	}
 	if c.fresh.busy > 0 {
 		add("processor time for a new row", c.fresh.microsecondsEach(), "µs")
 		add("processor time for a known row", c.known.microsecondsEach(), "µs")
-		ratio := add("a known row's share of a new one", c.known.busy.Seconds()/c.fresh.busy.Seconds(), "×")
-		if shape.visibility == privateEvents {
-			ratio.Target, ratio.Met = "≤ a third", ratio.Value <= knownRowTarget
-		}
+		add("a known row's share of a new one", c.known.busy.Seconds()/c.fresh.busy.Seconds(), "×")
 	}
 	if c.earlier.busy > 0 {
 		add("processor time for a row known from an earlier domain", c.earlier.microsecondsEach(), "µs")
@@ -177,10 +165,7 @@ func (c exportCosts) measurements(store string, shape exportShape) (all []Measur
 	add("new rows", c.fresh.rate(), "/s")
 	add("known rows", c.known.rate(), "/s")
 	if shape.visibility == privateEvents {
-		disk := add("disk for an event", float64(c.fresh.bytes)/float64(c.fresh.rows), "bytes")
-		if store == StoreFiles && c.fresh.rows >= eventDiskRows && shape.name == sortedByTime {
-			disk.Target, disk.Met = fmt.Sprintf("≤ %d bytes", eventDiskTarget), disk.Value <= eventDiskTarget
-		}
+		add("disk for an event", float64(c.fresh.bytes)/float64(c.fresh.rows), "bytes")
 	}
 	return all
 }

@@ -109,7 +109,7 @@ func benchFair(ctx context.Context, w *suite) (_ []Measurement, err error) {
 // slowed compares times, in milliseconds, with those without the greedy client.
 func slowed(name string, beside, alone []float64) Measurement {
 	m := Measurement{Name: name, Value: median(beside), Unit: "ms"}
-	return atMost(m, "without it", median(alone), 1.5)
+	return against(m, "without it", median(alone))
 }
 
 // defaultLimits returns flags that give a cluster's node the limits that nodes have by default.

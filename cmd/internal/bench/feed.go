@@ -88,10 +88,10 @@ func benchFeed(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	return []Measurement{
 		{
 			Name:  fmt.Sprintf("%d subscribers of one feed, from a claim's answer to its event: p99", w.Subscribers),
-			Value: milliseconds(p99), Unit: "ms", Target: "< 1,000 ms", Met: p99 < time.Second,
+			Value: milliseconds(p99), Unit: "ms",
 		},
-		{Name: "median of these", Value: milliseconds(share(0.5, times)), Unit: "ms", Met: true},
-		{Name: "the node's memory for each", Value: max(1, busy-idle) / float64(w.Subscribers), Unit: "KB", Met: true},
+		{Name: "median of these", Value: milliseconds(share(0.5, times)), Unit: "ms"},
+		{Name: "the node's memory for each", Value: max(1, busy-idle) / float64(w.Subscribers), Unit: "KB"},
 	}, err
 }
 

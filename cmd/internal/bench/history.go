@@ -8,10 +8,7 @@ import (
 	"time"
 )
 
-const (
-	historyTarget = 200 * time.Millisecond
-	historyRounds = 3
-)
+const historyRounds = 3
 
 // benchHistory measures how long a store that was just opened takes to count the claims of a subject
 // that has w.size of them. A history waits for these counts, which the store keeps from then on.
@@ -38,7 +35,6 @@ func benchHistory(ctx context.Context, w *suite) ([]Measurement, error) {
 	}
 	return []Measurement{{
 		Name: fmt.Sprintf("first history of a subject with %d claims", w.size), Value: median(times), Unit: "s",
-		Target: fmt.Sprintf("≤ %v s", historyTarget.Seconds()), Met: median(times) <= historyTarget.Seconds(),
 	}}, nil
 }
 

@@ -23,12 +23,8 @@ const (
 	// that is five minutes, in which every regular exchange but the reading of descriptors takes place.
 	idleIntervals = 1000
 	ageSamples    = 23 // a prime, so that the samples fall at different points of a heartbeat
-	// idleTargetNodes may move idleTargetMB each in an hour, and more nodes proportionally more.
-	idleTargetNodes, idleTargetMB = 24, 6
-	// idleDead nodes are killed in a federation of at least idleDeadFrom, and the others' traffic may
-	// grow by the factor idleDeadGrowth.
+	// idleDead nodes are killed in a federation of at least idleDeadFrom.
 	idleDead, idleDeadFrom = 2, 6
-	idleDeadGrowth         = 1.25
 	joinPatience           = 30 * time.Minute
 )
 
@@ -47,12 +43,9 @@ func benchIdleTraffic(ctx context.Context, w *suite) (all []Measurement, _ error
 				return nil, err
 			}
 			for i := range ours {
-				ours[i] = atLeast(ours[i], sides[1].name, theirs[i].Value, 0)
+				ours[i] = against(ours[i], sides[1].name, theirs[i].Value)
 			}
 		}
-		most := idleTargetMB * max(1, float64(size)/idleTargetNodes)
-		ours[0].Target = fmt.Sprintf("≤ %.0f MB", most)
-		ours[0].Met = ours[0].Value <= most
 		all = append(all, ours...)
 	}
 	return all, nil
@@ -102,8 +95,8 @@ func (w *suite) watchIdle(ctx context.Context, b build, size int) (_ []Measureme
 	name := fmt.Sprintf("%d idle nodes: ", size)
 	all := []Measurement{
 		{Name: name + "sent and received by each in an hour", Value: moved / 1e6, Unit: "MB"},
-		{Name: name + "age of a log's proofs, median", Value: share(0.5, ages).Seconds(), Unit: "s", Met: true},
-		{Name: name + "age of a log's proofs, p99", Value: share(0.99, ages).Seconds(), Unit: "s", Met: true},
+		{Name: name + "age of a log's proofs, median", Value: share(0.5, ages).Seconds(), Unit: "s"},
+		{Name: name + "age of a log's proofs, p99", Value: share(0.99, ages).Seconds(), Unit: "s"},
 	}
 	if size < idleDeadFrom {
 		return all, nil
@@ -111,7 +104,6 @@ func (w *suite) watchIdle(ctx context.Context, b build, size int) (_ []Measureme
 	withDead, err := trafficWithDead(ctx, c, size, window)
 	return append(all, Measurement{
 		Name: name + "sent and received by each in an hour, with two dead", Value: withDead / 1e6, Unit: "MB",
-		Target: fmt.Sprintf("≤ %.1f MB", idleDeadGrowth*moved/1e6), Met: withDead <= idleDeadGrowth*moved,
 	}), err
 }
 

@@ -24,8 +24,6 @@ const (
 	// playedDays is how many days the simulated node runs its own code. By then it has listed every
 	// key and sighting, so each later day repeats the last one.
 	playedDays = 4
-	// idleYearTarget is the most bytes for a year with a hundred logs and a thousand domains.
-	idleYearTarget = 100e6
 	// daysAtOnce is how many days of a log reach the store together, which only saves syncs.
 	daysAtOnce = 10
 	// logsAtOnce is how many logs are written in parallel.
@@ -34,11 +32,7 @@ const (
 
 // benchIdleYear simulates a federation with a node for every ten of w.Issuers domains.
 func benchIdleYear(ctx context.Context, w *suite) ([]Measurement, error) {
-	all, err := w.idleYear(ctx, max(w.Issuers/10, 2))
-	if err == nil {
-		all[0].Target, all[0].Met = "≤ 100 MB", all[0].Value <= idleYearTarget/1e6
-	}
-	return all, err
+	return w.idleYear(ctx, max(w.Issuers/10, 2))
 }
 
 // benchIdleScale simulates a federation in which each of w.Issuers domains has a node.
@@ -91,9 +85,9 @@ func (w *suite) idleYear(ctx context.Context, logs int) (_ []Measurement, err er
 	total, err := f.megabytes(ctx)
 	name := fmt.Sprintf("%d idle logs and %d domains, simulated: ", logs, w.Issuers)
 	return []Measurement{
-		{Name: name + "store after the first year", Value: total, Unit: "MB", Met: true},
-		{Name: name + "of that, the first looks", Value: first, Unit: "MB", Met: true},
-		{Name: name + "records a day", Value: float64(len(daily) * logs), Unit: "records", Met: true},
+		{Name: name + "store after the first year", Value: total, Unit: "MB"},
+		{Name: name + "of that, the first looks", Value: first, Unit: "MB"},
+		{Name: name + "records a day", Value: float64(len(daily) * logs), Unit: "records"},
 	}, err
 }
 

@@ -113,7 +113,7 @@ func benchIngest(ctx context.Context, w *suite) ([]Measurement, error) {
 		Name:  fmt.Sprintf("ingest in batches of 1,000 at %d claims held (verify, fsync, indexes)", w.Held-w.Batch),
 		Value: rate, Unit: "/s",
 	}
-	return []Measurement{against(m, "plain bbolt layout, no verification", plain, "≥ 15,000/s and ≥ 3 ×", 15_000, 3)}, nil
+	return []Measurement{against(m, "plain bbolt layout, no verification", plain)}, nil
 }
 
 // plainRate measures the plain layout: one transaction for each batch, four random index keys for

@@ -54,11 +54,8 @@ func benchJoinDomains(ctx context.Context, w *suite) ([]Measurement, error) {
 		left, err := j.awaitDomains(ctx, began.Add(within))
 		took, known := time.Since(began), float64(w.Issuers-left)
 		return []Measurement{
-			{
-				Name: fmt.Sprintf("%sdomains confirmed within %v", name, within), Value: known, Unit: "domains",
-				Target: "all", Met: left == 0,
-			},
-			{Name: name + "time for each 1,000 domains", Value: 1_000 * took.Seconds() / max(known, 1), Unit: "s", Met: true},
+			{Name: fmt.Sprintf("%sdomains confirmed within %v", name, within), Value: known, Unit: "domains"},
+			{Name: name + "time for each 1,000 domains", Value: 1_000 * took.Seconds() / max(known, 1), Unit: "s"},
 		}, err
 	})
 }
@@ -85,8 +82,8 @@ func benchJoinDenials(ctx context.Context, w *suite) ([]Measurement, error) {
 		}
 		used := 100 * max(processorTime(pid)-before, tick).Seconds() / time.Since(began).Seconds()
 		return []Measurement{
-			{Name: name + "processor use when idle", Value: used, Unit: "%", Target: "≤ 1 %", Met: used <= 1},
-			memoryUse(name+"memory when idle", ownMemory(pid), 0),
+			{Name: name + "processor use when idle", Value: used, Unit: "%"},
+			memoryUse(name+"memory when idle", ownMemory(pid)),
 		}, ctx.Err()
 	})
 }

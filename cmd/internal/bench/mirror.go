@@ -59,8 +59,8 @@ func benchMirror(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	name := fmt.Sprintf("mirroring %d pictures with detail codes: ", count)
 	took := Measurement{Name: fmt.Sprintf("%stime at %d kbit/s", name, slowLinkKbit), Value: slow.took.Seconds(), Unit: "s"}
 	all := []Measurement{
-		atMost(took, "their compressed bytes at that rate", float64(8*fast.received)/(1000*slowLinkKbit), 1.3),
-		{Name: name + "commits", Value: float64(fast.store.Commits), Unit: "commits", Met: true},
+		against(took, "their compressed bytes at that rate", float64(8*fast.received)/(1000*slowLinkKbit)),
+		{Name: name + "commits", Value: float64(fast.store.Commits), Unit: "commits"},
 	}
 	if fast.written > 0 {
 		all = append(all, fast.writing(name+"written"), slow.writing(name+"written on the slow link"))
@@ -83,19 +83,19 @@ type mirroring struct {
 
 // costs returns the time and the memory.
 func (m *mirroring) costs(name string) []Measurement {
-	all := []Measurement{{Name: name + "time to catch up", Value: m.took.Seconds(), Unit: "s", Met: true}}
+	all := []Measurement{{Name: name + "time to catch up", Value: m.took.Seconds(), Unit: "s"}}
 	if m.used == 0 {
 		return all
 	}
 	return append(all,
-		Measurement{Name: name + "processor time for that", Value: m.used.Seconds(), Unit: "s", Met: true},
-		memoryUse(name+"peak memory", m.memory, 200))
+		Measurement{Name: name + "processor time for that", Value: m.used.Seconds(), Unit: "s"},
+		memoryUse(name+"peak memory", m.memory))
 }
 
 // writing compares what the node has written with the size of its store.
 func (m *mirroring) writing(name string) Measurement {
 	written := Measurement{Name: name, Value: float64(m.written) / 1e6, Unit: "MB"}
-	return atMost(written, "the store", float64(m.store.LogBytes+m.store.IndexBytes)/1e6, 3)
+	return against(written, "the store", float64(m.store.LogBytes+m.store.IndexBytes)/1e6)
 }
 
 // mirrorOnce starts a node, waits until it has all the records of another one, and stops it again.

@@ -37,10 +37,10 @@ func benchMirrorHistory(ctx context.Context, w *suite) (_ []Measurement, err err
 	taken := Measurement{Name: name + "taken in one go", Value: float64(cost) / 1e6, Unit: "MB"}
 	stored := mirror.store.LogBytes + mirror.store.IndexBytes
 	return []Measurement{
-		atLeast(taken, "its daily budget", float64(daily)/1e6, 0),
-		{Name: name + "time to catch up", Value: mirror.took.Seconds(), Unit: "s", Met: true},
-		{Name: name + "download", Value: float64(mirror.received) / 1e6, Unit: "MB", Met: true},
-		{Name: name + "store", Value: float64(stored) / 1e6, Unit: "MB", Met: true},
+		against(taken, "its daily budget", float64(daily)/1e6),
+		{Name: name + "time to catch up", Value: mirror.took.Seconds(), Unit: "s"},
+		{Name: name + "download", Value: float64(mirror.received) / 1e6, Unit: "MB"},
+		{Name: name + "store", Value: float64(stored) / 1e6, Unit: "MB"},
 	}, nil
 }
 
@@ -69,7 +69,7 @@ func benchPostponed(ctx context.Context, w *suite) (_ []Measurement, err error) 
 		Name:  fmt.Sprintf("fetching %d postponed claims", limited.postponed),
 		Value: float64(limited.postponed) / late.took.Seconds(), Unit: "/s",
 	}
-	return []Measurement{atLeast(rate, "catching up", float64(count)/direct.took.Seconds(), 0.5)}, nil
+	return []Measurement{against(rate, "catching up", float64(count)/direct.took.Seconds())}, nil
 }
 
 // watchPostponing waits until a mirror has processed all entries of a log, with or without their records.

@@ -51,7 +51,7 @@ func benchPartial(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		Name:  fmt.Sprintf("an assertions-only node beside a peer with %d claims: store for each claim", w.Partial),
 		Value: float64(small) / claims, Unit: "bytes",
 	}
-	return []Measurement{atMost(size, "the peer's store", float64(full)/claims, 0.25)}, nil
+	return []Measurement{against(size, "the peer's store", float64(full)/claims)}, nil
 }
 
 // mirroredSizes waits until the second node has processed the first one's log, and returns the bytes

@@ -43,7 +43,7 @@ func benchTessera(ctx context.Context, w *suite) (all []Measurement, err error) 
 	}
 	raw := documents(claims)
 	verified, err := w.besideTessera(ctx, "verified", nil, work{
-		name: "ingest in batches of 1,000: parse, verify, sync, index", count: len(raw), target: 0.5,
+		name: "ingest in batches of 1,000: parse, verify, sync, index", count: len(raw),
 		do: ingesting(raw),
 	})
 	if err != nil {
@@ -144,14 +144,14 @@ func benchTable(ctx context.Context, w *suite) (all []Measurement, err error) {
 	some := func(i int) *protocol.Claim { return claims[i*(len(claims)/w.Requests)] }
 	err = w.withNode(ctx, "beside-table", func(node *wholeNode) (err error) {
 		all, err = contest{node.contender, table, lookupRounds}.run(ctx,
-			work{name: "POST /claims/batch of 1,000", count: w.Batch, target: 2.5, do: submittingBatches(raw)},
-			work{name: "POST /claims, 64 connections", count: w.Requests, target: 2, do: submitting(raw[w.Batch:])},
+			work{name: "POST /claims/batch of 1,000", count: w.Batch, do: submittingBatches(raw)},
+			work{name: "POST /claims, 64 connections", count: w.Requests, do: submitting(raw[w.Batch:])},
 			work{
-				name: "GET /claims/{id}" + held, count: w.Requests, target: 1.5,
+				name: "GET /claims/{id}" + held, count: w.Requests,
 				do: finding(func(i int) string { return "/claims/" + some(i).ID() }),
 			},
 			work{
-				name: "GET /claims?subject=" + held, count: w.Requests, target: 1.5,
+				name: "GET /claims?subject=" + held, count: w.Requests,
 				do: finding(func(i int) string { return "/claims?subject=" + some(i).Subject }),
 			})
 		return err

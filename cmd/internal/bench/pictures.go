@@ -58,10 +58,9 @@ func benchPictures(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	name := fmt.Sprintf("a node with %d pictures: ", w.Assertions)
 	all := []Measurement{
 		{
-			Name: name + "from the start until a look-up by hash", Value: exact.Seconds(), Unit: "s", Target: "< 2 s",
-			Met: exact < 2*time.Second,
+			Name: name + "from the start until a look-up by hash", Value: exact.Seconds(), Unit: "s",
 		},
-		{Name: name + "from the start until a look-up by code", Value: time.Since(began).Seconds(), Unit: "s", Met: true},
+		{Name: name + "from the start until a look-up by code", Value: time.Since(began).Seconds(), Unit: "s"},
 	}
 	var stored int64
 	for _, file := range []string{"log.db", "index.db"} {
@@ -72,11 +71,11 @@ func benchPictures(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		stored += info.Size()
 	}
 	all = append(all, Measurement{
-		Name: name + "store for each picture", Value: float64(stored) / float64(w.Assertions), Unit: "bytes", Met: true,
+		Name: name + "store for each picture", Value: float64(stored) / float64(w.Assertions), Unit: "bytes",
 	})
 	used, err := w.memoryInUse(ctx, c.State().Nodes[0].PID, nodes[0])
 	if used > 0 {
-		all = append(all, memoryUse(name+"peak memory", used, 400))
+		all = append(all, memoryUse(name+"peak memory", used))
 	}
 	return all, err
 }

@@ -58,7 +58,7 @@ func comparePictures(ctx context.Context, out io.Writer, dir string, o copies.Op
 			if len(sides[0]) > 0 {
 				m := Measurement{Name: filepath.Base(path) + ": " + pictureSteps[step], Unit: "ms"}
 				m.Value = median(sides[0])
-				all = append(all, atLeast(m, filepath.Base(o.Against), median(sides[1]), 0))
+				all = append(all, against(m, filepath.Base(o.Against), median(sides[1])))
 			}
 		}
 	}

@@ -44,9 +44,9 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 	raw := documents(claims)
 	some := func(i int) *protocol.Claim { return claims[i*(len(claims)/w.Requests)] }
 	rows := []work{
-		{name: "PostgreSQL: POST /claims/batch of 1,000", count: w.Batch, target: 0.5, do: submittingBatches(raw)},
+		{name: "PostgreSQL: POST /claims/batch of 1,000", count: w.Batch, do: submittingBatches(raw)},
 		{
-			name: "PostgreSQL: POST /claims, 64 connections", count: len(claims) - w.Batch, target: 0.6,
+			name: "PostgreSQL: POST /claims, 64 connections", count: len(claims) - w.Batch,
 			do: submitting(raw[w.Batch:]),
 		},
 		{

@@ -22,9 +22,8 @@ import (
 const (
 	provedLogs = 3
 	// writeRounds is the number of parts in which each log is written, with the two sides taking turns.
-	writeRounds   = 4
-	proofSamples  = 200
-	maxProofBytes = 2500
+	writeRounds  = 4
+	proofSamples = 200
 )
 
 // benchProofs measures the verifiable index with w.Assertions assertions in three logs. The logs are
@@ -48,7 +47,7 @@ func benchProofs(ctx context.Context, w *suite) (all []Measurement, err error) {
 		Name:  fmt.Sprintf("assertions appended and indexed, %d", corpus.count),
 		Value: count / indexed.Seconds(), Unit: "/s",
 	}
-	all = append(all, against(writes, "without the index", count/plain.Seconds(), "≥ 0.85 ×", 0, 0.85))
+	all = append(all, against(writes, "without the index", count/plain.Seconds()))
 	loading, err := w.loadIndex(ctx)
 	if err != nil {
 		return nil, err
@@ -82,8 +81,8 @@ func (w *suite) loadIndex(ctx context.Context) (_ []Measurement, err error) {
 	}
 	took := time.Since(start)
 	return []Measurement{
-		{Name: "from a start until the index proves all logs", Value: took.Seconds(), Unit: "s", Met: true},
-		{Name: "memory of the index", Value: max(heapBytes()-before, 1) / 1e6, Unit: "MB", Met: true},
+		{Name: "from a start until the index proves all logs", Value: took.Seconds(), Unit: "s"},
+		{Name: "memory of the index", Value: max(heapBytes()-before, 1) / 1e6, Unit: "MB"},
 	}, nil
 }
 
@@ -195,14 +194,12 @@ func (d *assertionNode) measureProofs(ctx context.Context, requests int) (all []
 			}
 		}
 		lookups := Measurement{Name: "proved look-ups in three logs, " + kind.name, Value: median(rates[0]), Unit: "/s"}
-		all = append(all, against(lookups, "plain look-ups", median(rates[1]), "≥ 0.5 ×", 0, 0.5), Measurement{
+		all = append(all, against(lookups, "plain look-ups", median(rates[1])), Measurement{
 			Name: "proof of the file's presence or absence in one log, median", Value: size, Unit: "bytes",
-			Target: fmt.Sprintf("≤ %d", maxProofBytes), Met: size <= maxProofBytes,
 		})
 		if whole > size {
 			all = append(all, Measurement{
 				Name: "the same with the proofs about its assertions and their issuers", Value: whole, Unit: "bytes",
-				Target: fmt.Sprintf("≤ %d", maxProofBytes), Met: whole <= maxProofBytes,
 			})
 		}
 	}

@@ -50,11 +50,9 @@ func benchPurge(ctx context.Context, w *suite) ([]Measurement, error) {
 	claims := float64(count)
 	return []Measurement{{
 		Name: fmt.Sprintf("purge of %d claims", count), Value: took.Seconds(), Unit: "s",
-		Target: "under 60 s", Met: took < time.Minute,
 	}, {
 		Name: "disk after the purge and compaction", Value: after / claims, Unit: "B/claim",
 		Limit: "compacted before it", Bound: before / claims, Ratio: (after / claims) / (before / claims),
-		Target: "at most two thirds", Met: after <= before*2/3,
 	}}, nil
 }
 

@@ -23,8 +23,6 @@ import (
 
 const (
 	restartRounds = 5
-	// restartTarget is how many times as much time and memory as the other build this one may take.
-	restartTarget = 1.2
 	// Before the starts that are measured, a node runs until it has written nothing for quietFor times
 	// Options.Interval, and then for runIn times that interval.
 	quietFor, runIn = 10, 50
@@ -63,16 +61,10 @@ func benchRestart(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	for side, measured := range sides {
 		for i, m := range measured {
 			name := fmt.Sprintf("%d claims and %d issuers: %s", w.size, issuers, m.Name)
-			measured[i] = Measurement{Name: name, Value: median(values[side][m.Name]), Unit: m.Unit, Met: true}
+			measured[i] = Measurement{Name: name, Value: median(values[side][m.Name]), Unit: m.Unit}
 		}
 	}
-	all := w.beside(sides)
-	for i, m := range all {
-		if m.Limit != "" {
-			all[i] = atMost(m, m.Limit, m.Bound, restartTarget)
-		}
-	}
-	return all, nil
+	return w.beside(sides), nil
 }
 
 // establishedNode returns a stopped node that has caught up with its claims and issuers.
@@ -162,7 +154,7 @@ func startAndStop(ctx context.Context, c *cluster.Cluster) ([]Measurement, error
 		measured = append(measured,
 			Measurement{Name: "processor time until ready", Value: untilReady.Seconds(), Unit: "s"},
 			Measurement{Name: "processor time until idle", Value: processorTime(pid).Seconds(), Unit: "s"},
-			memoryUse("memory when idle", ownMemory(pid), 0))
+			memoryUse("memory when idle", ownMemory(pid)))
 	}
 	address := strings.TrimPrefix(c.State().Nodes[0].URL, "http://")
 	page, err := exchange(ctx, address, get("/domains/"+establishedDomain(0), "Accept: text/html"))

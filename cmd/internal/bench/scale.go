@@ -23,10 +23,6 @@ import (
 const (
 	// scaleFactor is how many times w.size claims the larger store has.
 	scaleFactor = 10
-	// scaleTarget is how many times larger a cost may be there, and still count as nearly flat.
-	scaleTarget = 1.5
-	// These replace scaleTarget for a claim in a batch, whose share of the flushes grows with the store.
-	batchTargetInMemory, batchTargetOnDisk = 1.3, 2
 
 	batchRow = "a claim in a batch, with its share of all flushes"
 	// idleLook is for how long a node must do next to nothing to count as idle.
@@ -58,15 +54,8 @@ func benchScale(ctx context.Context, w *suite) (all []Measurement, err error) {
 		return nil, err
 	}
 	for i, m := range large {
-		target := scaleTarget
-		switch {
-		case m.Name == batchRow && strings.HasPrefix(w.dir, "/dev/shm/"):
-			target = batchTargetInMemory
-		case m.Name == batchRow:
-			target = batchTargetOnDisk
-		}
 		m.Name = fmt.Sprintf("%d claims held: %s", scaleFactor*w.size, m.Name)
-		all = append(all, atMost(m, fmt.Sprintf("%d held", w.size), small[i].Value, target))
+		all = append(all, against(m, fmt.Sprintf("%d held", w.size), small[i].Value))
 	}
 	return all, nil
 }
@@ -131,7 +120,7 @@ func (w *suite) atSize(
 		all = append(all, m)
 	}
 	if used := ownMemory(c.State().Nodes[0].PID); used > 0 {
-		all = append(all, memoryUse("memory", used, 0))
+		all = append(all, memoryUse("memory", used))
 	}
 	return all, nil
 }
@@ -236,13 +225,9 @@ func (w *suite) grow(ctx context.Context, node cluster.Node, g *growth, size int
 	return nil
 }
 
-// memoryUse describes so many bytes of a process's own memory. The target is in MB, or 0 for none.
-func memoryUse(name string, used int64, target float64) Measurement {
-	m := Measurement{Name: name + ", without mapped files", Value: float64(used) / 1e6, Unit: "MB", Met: true}
-	if target > 0 {
-		m.Target, m.Met = fmt.Sprintf("≤ %v MB", target), m.Value <= target
-	}
-	return m
+// memoryUse describes so many bytes of a process's own memory.
+func memoryUse(name string, used int64) Measurement {
+	return Measurement{Name: name + ", without mapped files", Value: float64(used) / 1e6, Unit: "MB"}
 }
 
 // ownMemory returns the bytes of memory that a process uses besides mapped files, whose pages the

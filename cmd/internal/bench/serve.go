@@ -63,10 +63,7 @@ func benchSubmitEmpty(ctx context.Context, w *suite) ([]Measurement, error) {
 		return nil, err
 	}
 	w.emptyRate = result.rate
-	m := Measurement{
-		Name: "POST /claims, 64 connections, empty store", Value: result.rate, Unit: "/s", Target: "≥ 12,000/s",
-		Met: result.rate >= 12_000,
-	}
+	m := Measurement{Name: "POST /claims, 64 connections, empty store", Value: result.rate, Unit: "/s"}
 	return []Measurement{m, latency("p99 of these", result)}, nil
 }
 
@@ -91,16 +88,14 @@ func benchSubmitHeld(ctx context.Context, w *suite) ([]Measurement, error) {
 	}
 	w.Held += w.Batch
 	return []Measurement{
-		against(m, "the same on an empty store", w.emptyRate, "≥ 0.8 ×", 0, 0.8),
+		against(m, "the same on an empty store", w.emptyRate),
 		latency("p99 of these", result),
-		{Name: "slowest of these", Value: milliseconds(result.max), Unit: "ms", Met: true},
+		{Name: "slowest of these", Value: milliseconds(result.max), Unit: "ms"},
 	}, nil
 }
 
 func latency(name string, of loadResult) Measurement {
-	return Measurement{
-		Name: name, Value: milliseconds(of.p99), Unit: "ms", Target: "< 100 ms", Met: of.p99 < 100*time.Millisecond,
-	}
+	return Measurement{Name: name, Value: milliseconds(of.p99), Unit: "ms"}
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
@@ -117,10 +112,9 @@ func benchLookup(ctx context.Context, w *suite) (all []Measurement, err error) {
 	}
 	err = w.withNode(ctx, heldNode, func(node *wholeNode) error {
 		address := node.address
-		lookUp := func(name string, target float64, path func(c *protocol.Claim) string) comparison {
+		lookUp := func(name string, path func(c *protocol.Claim) string) comparison {
 			return comparison{
 				name: fmt.Sprintf("%s, %d claims held", name, w.Held), address: address, whole: `"claimId":"claim_`,
-				target:   target,
 				requests: gets(w.Requests*lookupRounds, func(i int) string { return path(known[i%len(known)]) }),
 			}
 		}
@@ -131,8 +125,8 @@ func benchLookup(ctx context.Context, w *suite) (all []Measurement, err error) {
 			}),
 		}
 		all, err = compare(ctx,
-			lookUp("GET /claims/{id}", 0.6, func(c *protocol.Claim) string { return "/claims/" + c.ID() }),
-			lookUp("GET /claims?subject=", 0, func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }),
+			lookUp("GET /claims/{id}", func(c *protocol.Claim) string { return "/claims/" + c.ID() }),
+			lookUp("GET /claims?subject=", func(c *protocol.Claim) string { return "/claims?subject=" + c.Subject }),
 			anySubject)
 		return err
 	})

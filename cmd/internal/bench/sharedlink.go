@@ -29,10 +29,6 @@ const (
 	firstPreviews = 100
 	// probeConnections is how many clients look a file up beside the crowd, and how many submit claims.
 	probeConnections = 4
-	// crowdedTarget bounds their p99, as a multiple of that without the crowd.
-	crowdedTarget = 2
-	// linkToCopyTarget is below noSlowerTarget, because that page also checks what other issuers say.
-	linkToCopyTarget = 0.8
 )
 
 // compareReaders has a lone node of each build serve the readers of denials. This build then also gets a crowd.
@@ -138,7 +134,7 @@ func sharedLink(requests, files int) []work {
 // linkToCopy returns the row for the readers of a link to a copy of the first denied file.
 func linkToCopy(requests int) work {
 	return work{
-		name: "a whole node: the page of a link to a copy", count: max(requests/4, 1), target: linkToCopyTarget,
+		name: "a whole node: the page of a link to a copy", count: max(requests/4, 1),
 		do: asIssuer("", func(denier *remoteIssuer, _ int) []byte {
 			statement := strings.TrimPrefix(denier.assertions[0], "assertion_")
 			return browsing(fmt.Sprintf("/a/%x?like=%s-copy", artifact(-1), statement))
@@ -178,11 +174,11 @@ func besidePreviews(ctx context.Context, c *contender, claims [][]byte, from, to
 	}
 	all := []Measurement{{
 		Name:  fmt.Sprintf("a whole node: drawing %d of %d first previews", drawn.Load(), to-from),
-		Value: served.max.Seconds(), Unit: "s", Met: true,
+		Value: served.max.Seconds(), Unit: "s",
 	}}
 	for i, name := range []string{"p99 of look-ups meanwhile", "p99 of submissions meanwhile"} {
 		m := Measurement{Name: name, Value: milliseconds(crowded[i]), Unit: "ms"}
-		all = append(all, atMost(m, "without previews", milliseconds(calm[i]), crowdedTarget))
+		all = append(all, against(m, "without previews", milliseconds(calm[i])))
 	}
 	return all, nil
 }

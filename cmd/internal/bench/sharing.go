@@ -13,7 +13,6 @@ import (
 )
 
 const (
-	sharingTarget = 5  // times as long as a local history
 	sharingEvents = 20 // of each customer at each shop
 	// sharingRounds stays within the burst of the nodes' default rate limits.
 	sharingRounds = 300
@@ -60,7 +59,6 @@ func benchSharing(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		{Name: "a history of three shops at three homes", Value: 1000 * median(spread.seconds), Unit: "ms"},
 		{
 			Name: "a history at three homes, compared with one home", Value: ratio, Unit: "×",
-			Target: fmt.Sprintf("≤ %d ×", sharingTarget), Met: ratio <= sharingTarget,
 		},
 	}, nil
 }

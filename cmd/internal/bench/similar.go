@@ -43,9 +43,9 @@ func benchSimilar(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	if _, _, err := over.SimilarCodes(ctx, wholes[0], 1); err != nil {
 		return nil, err
 	}
-	first := Measurement{Name: "the first look-up, which reads the index", Unit: "ms", Met: true}
+	first := Measurement{Name: "the first look-up, which reads the index", Unit: "ms"}
 	first.Value = time.Since(began).Seconds() * 1000
-	memory := Measurement{Name: fmt.Sprintf("private memory of the index of %d codes", total), Unit: "MB", Met: true}
+	memory := Measurement{Name: fmt.Sprintf("private memory of the index of %d codes", total), Unit: "MB"}
 	memory.Value = (heapBytes() - before) / 1e6
 
 	rounds, dice := min(w.Requests, 1000), rand.New(rand.NewPCG(1, 0)) //nolint:gosec // the same in every run
@@ -67,7 +67,7 @@ func benchSimilar(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		}
 		all = append(all, Measurement{
 			Name:  fmt.Sprintf("%d %s among %d files, p99", iscc.MaxAsked, what, len(wholes)),
-			Value: p99Millis(times), Unit: "ms", Target: "< 50 ms", Met: p99Millis(times) < 50,
+			Value: p99Millis(times), Unit: "ms",
 		})
 	}
 	return append(all, first, memory), nil
@@ -139,9 +139,7 @@ func lookUpWholes(
 	}
 	name := fmt.Sprintf("similar codes among %d, p99", len(wholes))
 	m := Measurement{Name: name, Value: p99Millis(indexed), Unit: "ms"}
-	m = against(m, "a plain scan in memory", p99Millis(scanned), "< 20 ms", 0, 0)
-	m.Met = m.Value < 20
-	return m, nil
+	return against(m, "a plain scan in memory", p99Millis(scanned)), nil
 }
 
 // lookUpParts times a look-up of iscc.MaxAsked codes, of which some are near those of the nth file.

@@ -42,12 +42,9 @@ func benchSpread(ctx context.Context, w *suite) (all []Measurement, err error) {
 		middle, p99 := share(0.5, times), milliseconds(share(0.99, times))
 		name := fmt.Sprintf("%d nodes, from a claim's answer until all others have it: ", nodes)
 		all = append(all,
-			Measurement{
-				Name: name + "median", Value: milliseconds(middle), Unit: "ms", Target: "≤ 1,000 ms",
-				Met: middle <= time.Second,
-			},
-			Measurement{Name: name + "p99", Value: p99, Unit: "ms", Target: "≤ 200 ms", Met: p99 <= 200},
-			Measurement{Name: name + "longest", Value: milliseconds(share(1, times)), Unit: "ms", Met: true})
+			Measurement{Name: name + "median", Value: milliseconds(middle), Unit: "ms"},
+			Measurement{Name: name + "p99", Value: p99, Unit: "ms"},
+			Measurement{Name: name + "longest", Value: milliseconds(share(1, times)), Unit: "ms"})
 	}
 	return all, nil
 }

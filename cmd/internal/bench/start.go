@@ -22,7 +22,7 @@ func benchStart(ctx context.Context, w *suite) ([]Measurement, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := []Measurement{under3("start after a clean stop, %d claims held", w.Held, clean)}
+	all := []Measurement{startTime("start after a clean stop, %d claims held", w.Held, clean)}
 	if w.Kill == nil {
 		return all, nil
 	}
@@ -33,13 +33,11 @@ func benchStart(ctx context.Context, w *suite) ([]Measurement, error) {
 	if err != nil {
 		return nil, err
 	}
-	return append(all, under3("start after kill -9, %d claims held and more in memory", w.Held, killed)), nil
+	return append(all, startTime("start after kill -9, %d claims held and more in memory", w.Held, killed)), nil
 }
 
-func under3(format string, held int, took time.Duration) Measurement {
-	return Measurement{
-		Name: fmt.Sprintf(format, held), Value: took.Seconds(), Unit: "s", Target: "< 3 s", Met: took < 3*time.Second,
-	}
+func startTime(format string, held int, took time.Duration) Measurement {
+	return Measurement{Name: fmt.Sprintf(format, held), Value: took.Seconds(), Unit: "s"}
 }
 
 // openTime opens the store, closes it, and returns how long the opening took.

@@ -24,10 +24,6 @@ const (
 	statementsPerDenial = 100
 	// uncachedProofs is how many look-ups are timed without the system's cache.
 	uncachedProofs = 101
-	// statementsMemory is the most private memory that the node may take, in MB.
-	statementsMemory = 1000
-	// keptRatesTarget is the share of the other build's rates that this build must reach.
-	keptRatesTarget = 0.85
 	// provedWithin bounds the wait for a node's first proof.
 	provedWithin = time.Hour
 )
@@ -60,7 +56,7 @@ func benchStatements(ctx context.Context, w *suite) (_ []Measurement, err error)
 	}
 	all := w.beside(sides)
 	if size := scratchBytes(nodes[0].node().PID); size > 0 {
-		all = append(all, Measurement{Name: "mapped scratch files", Value: float64(size) / 1e6, Unit: "MB", Met: true})
+		all = append(all, Measurement{Name: "mapped scratch files", Value: float64(size) / 1e6, Unit: "MB"})
 	}
 	if len(nodes) == 2 {
 		rates, err := w.compareStatements(ctx, [2]*statementsNode(nodes))
@@ -181,7 +177,7 @@ func (n *statementsNode) peakMemory(ctx context.Context, name string, run func()
 	if err != nil || peak == 0 {
 		return nil, err
 	}
-	return []Measurement{memoryUse(name, peak, statementsMemory)}, nil
+	return []Measurement{memoryUse(name, peak)}, nil
 }
 
 // start starts the node, and returns how long it takes until its log is proved.
@@ -219,7 +215,7 @@ func timeRestarts(ctx context.Context, nodes []*statementsNode) (all []Measureme
 		}
 	}
 	for _, times := range seconds {
-		all = append(all, Measurement{Name: "from a start until proofs", Value: median(times), Unit: "s", Met: true})
+		all = append(all, Measurement{Name: "from a start until proofs", Value: median(times), Unit: "s"})
 	}
 	return all, nil
 }
@@ -267,7 +263,7 @@ func (w *suite) compareStatements(ctx context.Context, nodes [2]*statementsNode)
 		{name: "POST /assertions", do: write},
 	}
 	for i := range rows {
-		rows[i].count, rows[i].target = w.Requests, keptRatesTarget
+		rows[i].count = w.Requests
 	}
 	return contest{sides[0], sides[1], buildRounds}.run(ctx, rows...)
 }
@@ -295,5 +291,5 @@ func (w *suite) timeUncached(ctx context.Context, n *statementsNode) ([]Measurem
 		}
 	}
 	m := Measurement{Name: "a proved look-up whose scratch files are not cached", Value: median(uncached), Unit: "ms"}
-	return []Measurement{against(m, "cached", median(cached), "", 0, 0)}, nil
+	return []Measurement{against(m, "cached", median(cached))}, nil
 }

@@ -54,8 +54,8 @@ func benchSubmitEvents(ctx context.Context, w *suite) (_ []Measurement, err erro
 	}
 	m := Measurement{Name: "POST /events, 64 connections, one event each", Value: median(rates), Unit: "/s"}
 	return []Measurement{
-		against(m, "POST /claims at the same node", median(limits), "≥ 0.5 ×", 0, 0.5),
-		{Name: "p99 of these", Value: median(p99), Unit: "ms", Met: true},
+		against(m, "POST /claims at the same node", median(limits)),
+		{Name: "p99 of these", Value: median(p99), Unit: "ms"},
 	}, nil
 }
 

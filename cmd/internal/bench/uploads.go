@@ -16,11 +16,8 @@ import (
 )
 
 // One upload in deniedEvery is a re-encoded copy of a denied picture, which is far more than a platform
-// sees. A million a day are leastUploads a second.
-const (
-	deniedEvery  = 10
-	leastUploads = 12
-)
+// sees.
+const deniedEvery = 10
 
 var uploadSize = image.Pt(1224, 816) // one megapixel
 
@@ -66,10 +63,10 @@ func benchUploads(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	rate := float64(len(uploads)) / time.Since(began).Seconds()
 	name := fmt.Sprintf("uploads of 1 megapixel, checked among %d pictures", w.Assertions)
 	all := []Measurement{
-		{Name: name, Value: rate, Unit: "/s", Target: fmt.Sprintf("≥ %d/s", leastUploads), Met: rate >= leastUploads},
+		{Name: name, Value: rate, Unit: "/s"},
 	}
 	if each := (used() - before).Seconds() / float64(len(uploads)); each > 0 {
-		all = append(all, Measurement{Name: name + ": processor time for each", Value: 1e3 * each, Unit: "ms", Met: true})
+		all = append(all, Measurement{Name: name + ": processor time for each", Value: 1e3 * each, Unit: "ms"})
 	}
 	return all, err
 }

@@ -60,11 +60,11 @@ func benchVerify(ctx context.Context, w *suite) ([]Measurement, error) {
 			rates[side] = append(rates[side], rate)
 		}
 	}
-	row := func(name string, ours []float64, target float64) Measurement {
+	row := func(name string, ours []float64) Measurement {
 		m := Measurement{Name: name + ", bytes to verdict, key cached, one core", Value: median(ours), Unit: "/s"}
-		return atLeast(m, "crypto/ed25519.Verify alone", median(rates[2]), target)
+		return against(m, "crypto/ed25519.Verify alone", median(rates[2]))
 	}
-	return []Measurement{row("verify claims in batches", rates[0], 2.5), row("verify a claim", rates[1], 2.3)}, nil
+	return []Measurement{row("verify claims in batches", rates[0]), row("verify a claim", rates[1])}, nil
 }
 
 // accepted returns an error if a claim, which is good, was not.

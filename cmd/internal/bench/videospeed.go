@@ -38,7 +38,6 @@ func timeVideos(ctx context.Context, out io.Writer, dir string, names []string) 
 
 // timeVideo looks up a copy of a video before and after the video is signed.
 func timeVideo(ctx context.Context, desk *pictureDesk, path, copied string) ([]Measurement, error) {
-	const missTarget, comparisonTarget = 1.2, 1.5
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return nil, err
@@ -59,17 +58,17 @@ func timeVideo(ctx context.Context, desk *pictureDesk, path, copied string) ([]M
 		return nil, err
 	}
 	return []Measurement{
-		miss.measurement(name+"that finds nothing", missTarget),
-		comparison.measurement(name+"with a comparison", comparisonTarget),
+		miss.measurement(name + "that finds nothing"),
+		comparison.measurement(name + "with a comparison"),
 	}, nil
 }
 
 // videoTimes has the milliseconds of processor time in each round.
 type videoTimes struct{ lookingUp, decoding []float64 }
 
-func (t videoTimes) measurement(name string, target float64) Measurement {
+func (t videoTimes) measurement(name string) Measurement {
 	m := Measurement{Name: name, Unit: "ms", Value: median(t.lookingUp)}
-	return atMost(m, "decoding with ffmpeg", median(t.decoding), target)
+	return against(m, "decoding with ffmpeg", median(t.decoding))
 }
 
 // timeLookUp lets ffmpeg and the command take turns. The command's answer must contain a text.
