@@ -14,7 +14,8 @@ func newShowCommand() *cobra.Command {
 		Use:   "show CLAIM-ID",
 		Short: "Print a private event with its receipt, so that you can show it to somebody",
 		Long: "Prints the claim, the salt and the receipt as JSON, which anybody can check with `mir events verify`.\n" +
-			"Whoever gets the file learns this one event and the user's subject, and can pass both on.",
+			"Whoever gets the file learns this one event and the user's subject, and can pass both on.\n" +
+			"An event from a list also reveals its position and the size of its request.",
 		Example: "  mir events show claim_5f3c… > event.json",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
