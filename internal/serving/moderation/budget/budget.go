@@ -11,6 +11,8 @@
 //  3. The record fits into the budget of all strangers together. The last fifth of that budget is
 //     kept for payers that have stored little, so that a few floods cannot lock everybody out.
 //
+// An import stops before each of these limits, so that live orders still fit (imports.go).
+//
 // A mirror leaves the default limits out for what its named nodes held at its first start (history.go).
 //
 // # Shares and sign-ups
@@ -158,7 +160,7 @@ func (l *Ledger) Check(c Charge) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	who := l.choosePayer(c, share)
-	if l.fits(who, c) || l.isPaid(c) { // neither needs the clock, since a new day only makes more room
+	if (l.fits(who, c) && !c.isImport) || l.isPaid(c) { // neither needs the clock, since a new day only makes more room
 		return nil
 	}
 	return l.check(who, c)

@@ -242,3 +242,37 @@ func TestTheForecastCountsBackupsOnTheSameDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestAnImportLeavesRoomForLiveOrders(t *testing.T) {
+	for name, test := range map[string]struct {
+		limits budget.Limits
+		domain string
+		want   int64 // the bytes that the import can use
+	}{
+		"its own budget":         {budget.Limits{Domain: 10_000}, "second.test", 32_000},
+		"the budget of all":      {budget.Limits{Strangers: 10_000}, "second.test", 25_600},
+		"the disk":               {budget.Limits{Reserve: 50_000}, "second.test", 40_000},
+		"the disk, while exempt": {budget.Limits{Reserve: 50_000}, "partner.test", 40_000},
+	} {
+		w := newWorld(t, test.limits)
+		w.disk = budget.Disk{Free: 100_000, Capacity: 1e9}
+		w.sync()
+		var used int64
+		for range mostClaims {
+			c := w.claim(test.domain, 0, 0)
+			charge := w.Submitted(c).InImport()
+			checked := w.Check(charge)
+			if _, err := w.Spend(charge); (err == nil) != (checked == nil) {
+				t.Errorf("%s: Spend = %v after Check = %v, want them to agree", name, err, checked)
+			} else if err == nil {
+				used += budget.Cost(c)
+			}
+		}
+		if used > test.want || used < test.want-1_500 {
+			t.Errorf("%s: the import has used %d bytes, want just under %d", name, used, test.want)
+		}
+		if live, refused := w.fill(test.domain, 0, 0); live < 5_000 {
+			t.Errorf("%s: live orders got %d bytes and then %v, want at least 5,000", name, live, refused)
+		}
+	}
+}

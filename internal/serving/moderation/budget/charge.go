@@ -69,6 +69,7 @@ type Charge struct {
 	essential           bool   // it is counted, but never refused
 	isChange            bool   // it is a single change, which may use the margin
 	isClaim             bool
+	isImport            bool // see InImport
 	// outsideOwn and outsideGroup leave out the budget of the payer, and that of its group.
 	outsideOwn, outsideGroup bool
 }

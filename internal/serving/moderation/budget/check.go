@@ -32,6 +32,11 @@ func (l *Ledger) limitsOf(who payer) (own, group int64, used *int64) {
 // check makes the checks of the package comment.
 func (l *Ledger) check(who payer, c Charge) error {
 	now := l.turnDay()
+	if c.isImport {
+		if err := l.checkImport(who, c, now); err != nil {
+			return err
+		}
+	}
 	if who.Exempt || c.essential {
 		return nil
 	}
@@ -111,7 +116,7 @@ func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint stri
 func (l *Ledger) overTotal(who payer, a *account, c Charge) bool {
 	_, most, used := l.limitsOf(who)
 	if !l.isSmall(who, a) {
-		most -= most / 5
+		most = fourFifths(most)
 	}
 	return most > 0 && !c.outsideGroup && *used+c.bytes > most
 }
@@ -122,3 +127,5 @@ func (l *Ledger) isSmall(who payer, a *account) bool {
 	own, group, _ := l.limitsOf(who)
 	return a.total() <= cmp.Or(own, group)/smallShare
 }
+
+func fourFifths(bytes int64) int64 { return bytes - bytes/5 }
