@@ -68,7 +68,7 @@ func TestWhichTimesAreTheSame(t *testing.T) {
 }
 
 func TestKnownRowsCountForAFiftieth(t *testing.T) {
-	const rows, burst = 200, 220
+	const rows, burst = 100, 120
 	limited := with(func(o *api.Options) { o.Limits.Submit = api.Rate{PerSecond: 0.001, Burst: burst} })
 	forBothChoices(t, func(t *testing.T, shop *seller) {
 		list := func(prefix string) (all []string) {

@@ -54,7 +54,7 @@ func (a *API) submitBatch(c *gin.Context) error {
 	}
 	from.NoReceipts = !receipts
 	a.Intake.AcceptBatch(ctx, from, items)
-	a.writeResults(c, items, array, receipts)
+	a.writeResults(c, items, array, receipts, false)
 	return nil
 }
 
@@ -132,7 +132,7 @@ func batchError(err error) error {
 
 // writeResults answers with a result for each item, in order, as a JSON array or as NDJSON.
 // Retry-After says when the first of the claims that were refused for now can be sent again.
-func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts bool) {
+func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts, isImport bool) {
 	before, between, after, contentType := `{"results":[`, ",", "]}", wire.JSONType
 	if !array {
 		before, between, after, contentType = "", "\n", "\n", []string{"application/x-ndjson"}
@@ -166,7 +166,9 @@ func (a *API) writeResults(c *gin.Context, items []intake.Item, array, receipts 
 		body = append(body, '}')
 		a.Limit.Pacer.Rest(ctx, client, i)
 	}
-	a.Limit.Pacer.Refused(client, overBudget)
+	if !isImport { // the end of an import must not slow the client's live orders down
+		a.Limit.Pacer.Refused(client, overBudget)
+	}
 	soonest.SetRetryAfter(c.Writer.Header())
 	body = append(body, after...)
 	wire.WriteBody(c, http.StatusOK, contentType, body)

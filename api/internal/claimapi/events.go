@@ -2,6 +2,7 @@ package claimapi
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -10,6 +11,7 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/serving/rules/intake"
 	"mirnode/internal/serving/rules/partner"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
@@ -44,12 +46,14 @@ func (a *API) receiveEvents(c *gin.Context, caller *hosted.Caller, query *eventQ
 	if err != nil {
 		return err
 	}
+	leaveBatches := func() {}
 	if size := c.Request.ContentLength; size < 0 || size > maxEventBytes { // it may need some memory
 		position, err := a.Limit.Batches.Acquire(ctx, client, 1)
 		if err != nil {
 			return err
 		}
-		defer position.Release()
+		leaveBatches = sync.OnceFunc(position.Release)
+		defer leaveBatches()
 	}
 	body, err := a.Wire.ReadBody(c)
 	if err != nil {
@@ -60,13 +64,15 @@ func (a *API) receiveEvents(c *gin.Context, caller *hosted.Caller, query *eventQ
 		if c.FullPath() == hostedEvents {
 			body, ignored = fromHostedClient(body, arrived)
 		}
-		return a.answerEvents(c, caller, sender, body, query, ignored)
+		return a.answerEvents(c, caller, sender, body, query, ignored, leaveBatches)
 	})
 }
 
 // answerEvents parses the events of a body, sends them, and answers in the form of the request.
+// leaveBatches gives up the request's place among the batches.
 func (a *API) answerEvents(
 	c *gin.Context, caller *hosted.Caller, sender *partner.Sender, body []byte, query *eventQuery, ignored []string,
+	leaveBatches func(),
 ) error {
 	rows, form, err := readEvents(body, c.Request.Header.Get("Content-Type"), query)
 	if err != nil {
@@ -90,7 +96,23 @@ func (a *API) answerEvents(
 	if err := wire.SetWriteDeadline(c, time.Now().Add(a.Limit.Work.BatchDeadline+batchAnswerTime)); err != nil {
 		return err
 	}
-	items, err := sender.Send(c.Request.Context(), request)
+	var items []intake.Item
+	send := func() (err error) {
+		items, err = sender.Send(c.Request.Context(), request)
+		return err
+	}
+	isImport := sender.Imports(request)
+	if isImport {
+		leave, busy := a.Limit.Pacer.AdmitImport(sender.Domain())
+		if busy != nil {
+			return busy
+		}
+		defer leave()
+		leaveBatches() // otherwise the client's live orders might wait for this place
+		err = a.Limit.Pacer.InTurn(c.Request.Context(), sender.Domain(), send)
+	} else {
+		err = send()
+	}
 	if err != nil {
 		return err
 	}
@@ -101,7 +123,7 @@ func (a *API) answerEvents(
 			row.Count++
 		}
 	}
-	a.writeResults(c, items, form != eventLines, query.receipts)
+	a.writeResults(c, items, form != eventLines, query.receipts, isImport)
 	return nil
 }
 

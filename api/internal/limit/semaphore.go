@@ -3,7 +3,6 @@ package limit
 import (
 	"context"
 	"errors"
-	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -68,10 +67,10 @@ func (s *Semaphore) Wait(ctx context.Context) error {
 // Release frees a slot.
 func (s *Semaphore) Release() { <-s.slots }
 
-// Quota shares an amount, of bytes or of slots, between clients. No client gets more than its
-// part, so that one that keeps what it has takes nothing from the others. It is safe for concurrent
-// use.
-type Quota struct {
+// Quota shares an amount, of bytes or of slots, between clients, which K identifies. No client gets
+// more than its part, so that one that keeps what it has takes nothing from the others. It is safe for
+// concurrent use.
+type Quota[K comparable] struct {
 	all        *semaphore.Weighted
 	each       int64 // the most for one client
 	patience   time.Duration
@@ -80,7 +79,7 @@ type Quota struct {
 
 	mu sync.Mutex
 	// of the clients that hold or wait for something; at most as many as there are requests
-	parts map[netip.Addr]*clientPart
+	parts map[K]*clientPart
 }
 
 // clientPart is what one client can have.
@@ -89,30 +88,30 @@ type clientPart struct {
 	users int // requests that hold or wait for something
 }
 
-func newQuota(all, each int64, maxWaiting int, patience time.Duration) *Quota {
+func newQuota[K comparable](all, each int64, maxWaiting int, patience time.Duration) *Quota[K] {
 	each = min(each, all)
-	return &Quota{
+	return &Quota[K]{
 		all: semaphore.NewWeighted(all), each: each, patience: patience, maxWaiting: int64(maxWaiting),
-		parts: make(map[netip.Addr]*clientPart),
+		parts: make(map[K]*clientPart),
 	}
 }
 
 // Share is what one request holds of a quota. It is for one goroutine.
 type Share struct {
-	from   *Quota
-	client netip.Addr
+	all    *semaphore.Weighted
 	part   *clientPart
+	leave  func() // tells the quota that the request has ended
 	amount int64
 }
 
 // Acquire takes n, or a client's whole part where that is less. It returns ErrBusy when too many
 // requests wait already or the amount did not become free in time, or the context's error. After
 // nil, release must be called.
-func (q *Quota) Acquire(ctx context.Context, client netip.Addr, n int64) (*Share, error) {
+func (q *Quota[K]) Acquire(ctx context.Context, client K, n int64) (*Share, error) {
 	n = min(n, q.each)
-	s := &Share{from: q, client: client, part: q.addUser(client)}
+	s := q.newShare(client)
 	if err := q.acquirePart(ctx, s.part, n); err != nil {
-		q.removeUser(client, s.part)
+		s.leave()
 		return nil, err
 	}
 	s.amount = n
@@ -121,22 +120,23 @@ func (q *Quota) Acquire(ctx context.Context, client netip.Addr, n int64) (*Share
 
 // TryAcquire takes n, or a client's whole part where that is less, or returns nil if that is not
 // free now.
-func (q *Quota) TryAcquire(client netip.Addr, n int64) *Share {
+func (q *Quota[K]) TryAcquire(client K, n int64) *Share {
 	n = min(n, q.each)
-	s := &Share{from: q, client: client, part: q.addUser(client), amount: n}
+	s := q.newShare(client)
 	if !s.part.left.TryAcquire(n) {
-		q.removeUser(client, s.part)
+		s.leave()
 		return nil
 	}
 	if !q.all.TryAcquire(n) {
 		s.part.left.Release(n)
-		q.removeUser(client, s.part)
+		s.leave()
 		return nil
 	}
+	s.amount = n
 	return s
 }
 
-func (q *Quota) acquirePart(ctx context.Context, p *clientPart, n int64) error {
+func (q *Quota[K]) acquirePart(ctx context.Context, p *clientPart, n int64) error {
 	if p.left.TryAcquire(n) {
 		if q.all.TryAcquire(n) {
 			return nil
@@ -161,7 +161,8 @@ func (q *Quota) acquirePart(ctx context.Context, p *clientPart, n int64) error {
 	return err
 }
 
-func (q *Quota) addUser(client netip.Addr) *clientPart {
+// newShare returns a share that holds nothing yet.
+func (q *Quota[K]) newShare(client K) *Share {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	p := q.parts[client]
@@ -170,10 +171,10 @@ func (q *Quota) addUser(client netip.Addr) *clientPart {
 		q.parts[client] = p
 	}
 	p.users++
-	return p
+	return &Share{all: q.all, part: p, leave: func() { q.removeUser(client, p) }}
 }
 
-func (q *Quota) removeUser(client netip.Addr, p *clientPart) {
+func (q *Quota[K]) removeUser(client K, p *clientPart) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if p.users--; p.users == 0 {
@@ -184,7 +185,7 @@ func (q *Quota) removeUser(client netip.Addr, p *clientPart) {
 // Shrink releases what exceeds n.
 func (s *Share) Shrink(n int64) {
 	if over := s.amount - n; over > 0 {
-		s.from.all.Release(over)
+		s.all.Release(over)
 		s.part.left.Release(over)
 		s.amount = n
 	}
@@ -193,5 +194,5 @@ func (s *Share) Shrink(n int64) {
 // Release releases everything.
 func (s *Share) Release() {
 	s.Shrink(0)
-	s.from.removeUser(s.client, s.part)
+	s.leave()
 }

@@ -42,7 +42,7 @@ type Set struct {
 	Revocation *Budget[string] // by the ID of the API key
 
 	Verifications, Lookups, PeerReads, Writes, ManyLookups *Semaphore
-	Batches, Pages, Drawings                               *Quota
+	Batches, Pages, Drawings                               *Quota[netip.Addr]
 	Pacer                                                  *Pacer // nil: nobody waits
 
 	assertionLookup, assertionWrite *Budget[string] // by the payer of the API key's issuer
@@ -82,11 +82,12 @@ func NewSet(o Options) *Set {
 	s.PeerReads = newSemaphore(w.PeerReads, w.Waiting, w.Patience)
 	s.Writes = newSemaphore(w.Writes, w.Waiting, w.Patience)
 	s.ManyLookups = newSemaphore(w.ManyLookups, w.Waiting, w.Patience)
-	s.Batches = newQuota(int64(w.Batches), int64(w.ClientBatches), w.Waiting, w.Patience)
-	s.Pages = newQuota(max(PageReserve, w.PageBytes), max(PageReserve, w.ClientPages), w.Waiting, w.Patience)
+	s.Batches = newQuota[netip.Addr](int64(w.Batches), int64(w.ClientBatches), w.Waiting, w.Patience)
+	s.Pages = newQuota[netip.Addr](
+		max(PageReserve, w.PageBytes), max(PageReserve, w.ClientPages), w.Waiting, w.Patience)
 	// Pictures get half of the processors, and clients take turns. Few of them would ask again, so they wait longer.
 	drawers := int64(max(1, runtime.GOMAXPROCS(0)/2))
-	s.Drawings = newQuota(drawers, drawers, w.Waiting, w.Deadline*3/4)
+	s.Drawings = newQuota[netip.Addr](drawers, drawers, w.Waiting, w.Deadline*3/4)
 	return s
 }
 

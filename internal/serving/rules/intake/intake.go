@@ -17,7 +17,8 @@
 //     A claim for which the storage budgets have no room is refused without that work.
 //  5. Budget. The claim counts against its domain's budgets, in claims a second and in bytes a day.
 //     This comes after the verification, and leaves out claims that the node holds from other nodes,
-//     so that nobody can use up another domain's budgets with forgeries or replays.
+//     so that nobody can use up another domain's budgets with forgeries or replays. An import
+//     counts only in bytes.
 //  6. Plan. A partner's claim counts against its plan, now that it is known to be good and new.
 //  7. Append. The remaining claims are written in one transaction, and are on disk when it returns.
 //     Private events are kept apart from the records, and the log gets only their commitments.
@@ -126,6 +127,9 @@ type Sender struct {
 	// Private makes new events private ones, and Run is the run that they belong to, or nil.
 	Private bool
 	Run     *store.RunRequest
+	// Imports marks a large list of private events, which the caller paces. It counts against no rate
+	// of its domain, and leaves room in the storage budgets for live orders.
+	Imports bool
 	// NoReceipts says that the sender wants no receipts, so none is built for a new public claim.
 	NoReceipts bool
 }
@@ -153,6 +157,7 @@ type Item struct {
 
 	provenance store.Provenance // how it was verified
 	held       bool             // the node has the claim from another node
+	lacksRoom  bool             // Err is from the storage budgets
 	charge     budget.Charge    // what it costs on disk
 	refund     func()           // gives that back; nil until it is charged
 }
@@ -181,6 +186,20 @@ func (in *Intake) AcceptBatch(ctx context.Context, from Sender, items []Item) {
 			item.Key, item.Salt, item.List = first.Key, first.Salt, first.List
 		}
 	}
+}
+
+// OutOfRoom returns the refusal of the storage budgets if they have refused one of the answered items,
+// and none is newly stored. Otherwise it returns nil.
+func OutOfRoom(items []Item) (refused error) {
+	for i := range items {
+		switch item := &items[i]; {
+		case item.lacksRoom:
+			refused = item.Err
+		case item.Err == nil && !item.Duplicate:
+			return nil
+		}
+	}
+	return refused
 }
 
 // distinct returns the first item of each claim, and points the later ones to it.
@@ -239,7 +258,9 @@ func (r *request) checkDomains() {
 
 func (r *request) findKnown(ctx context.Context) {
 	for i, item := range r.waiting() {
-		r.Pacer.Rest(ctx, r.from.Client, i)
+		if !r.from.Imports { // other shops wait for its turn to end, and live orders for its users
+			r.Pacer.Rest(ctx, r.from.Client, i)
+		}
 		item.Err = r.recognise(ctx, item)
 		if answered := item.Err != nil || item.Duplicate; answered && !r.batch && r.from.Plan != nil {
 			_, _ = r.from.Plan.Charge(0) // a single claim ends here, and its sender still learns what is left
@@ -311,7 +332,11 @@ func (r *request) checkRoom() {
 	for _, item := range r.waiting() {
 		if r.Storage != nil && !item.held {
 			item.charge = r.Storage.Submitted(item.Claim)
+			if r.from.Imports {
+				item.charge = item.charge.InImport()
+			}
 			item.Err = r.Storage.Check(item.charge)
+			item.lacksRoom = item.Err != nil
 		}
 	}
 }
@@ -350,12 +375,15 @@ func (r *request) spendBudgets() (paid []*Item) {
 		if item.held {
 			continue
 		}
-		if item.Err = r.Domains.Spend(item.Claim.Host(), 1); item.Err != nil {
-			continue
+		if !r.from.Imports {
+			if item.Err = r.Domains.Spend(item.Claim.Host(), 1); item.Err != nil {
+				continue
+			}
 		}
 		if item.refund, item.Err = r.Storage.Spend(item.charge); item.Err == nil {
 			paid = append(paid, item)
 		}
+		item.lacksRoom = item.Err != nil
 	}
 	return paid
 }

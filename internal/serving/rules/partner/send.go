@@ -4,14 +4,19 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"runtime"
+	"slices"
+	"sync"
 	"time"
 
+	"mirnode/internal/base/contain"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/eventtraits"
 	"mirnode/internal/serving/rules/intake"
 	"mirnode/internal/serving/services/events"
 	"mirnode/internal/serving/services/hosted"
 	"mirnode/internal/serving/trust/keyhistory"
+	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
 )
@@ -61,6 +66,15 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 // KeepsPrivate reports whether the events will be private. Only such events can belong to a run.
 func (s *Sender) KeepsPrivate() bool { return s.from.Private }
 
+// Domain returns the verified domain for which the events are signed.
+func (s *Sender) Domain() string { return s.signer.Domain }
+
+// maxLiveRows is the most rows that a request can have without being part of an import.
+const maxLiveRows = 100
+
+// Imports reports whether a request is part of an import: see [intake.Sender].
+func (s *Sender) Imports(r Request) bool { return s.from.Private && len(r.Rows) > maxLiveRows }
+
 // Row is one event of a request, or the reason why it could not be read.
 type Row struct {
 	Event events.Event
@@ -78,12 +92,16 @@ type Request struct {
 	Run *store.RunRequest
 	// Receipts asks for the receipts of known events. New events always have theirs.
 	Receipts bool
-	// Charge counts the rows of a list that have to be signed, or returns why none may be.
+	// Charge counts the rows of a list that have to be signed, or returns why none may be. It is not
+	// called for an import.
 	Charge func(fresh int) error
 }
 
 // Send makes a claim of each event that is neither known nor erased, and has it accepted like a submitted
 // claim. It returns an item for each row, in the same order. After an error, nothing has been stored.
+//
+// If the storage budgets have room for none of an import's new rows, their refusal is the error. Every
+// client then stops, instead of sending the rest of a long list in vain.
 func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 	items := make([]intake.Item, len(r.Rows))
 	rows, users := s.read(r.Rows, items)
@@ -93,7 +111,7 @@ func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 	}
 	defer release()
 	fresh, err := s.recognise(ctx, rows)
-	if err == nil && r.List {
+	if err == nil && r.List && !s.Imports(r) {
 		err = r.Charge(len(fresh))
 	}
 	if err == nil {
@@ -102,13 +120,37 @@ func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, row := range fresh {
-		traits := eventtraits.Traits{Digest: row.digest(), IsMinute: row.unit == time.Minute}
-		row.item.Claim, row.item.Err = s.signer.Sign(row.user.subjects[0].Hash, row.claimType, row.at, traits, s.key)
-	}
+	s.signAll(fresh)
 	s.accept(ctx, r, items)
+	if err := intake.OutOfRoom(items); err != nil && s.Imports(r) {
+		return nil, err
+	}
 	s.explain(ctx, items)
 	return items, nil
+}
+
+// signAll makes the claims of some rows, on all processors if there are many.
+func (s *Sender) signAll(rows []*row) {
+	const leastShare = 64
+	if len(rows) <= leastShare {
+		s.sign(rows)
+		return
+	}
+	var workers sync.WaitGroup
+	for share := range slices.Chunk(rows, max(leastShare, len(rows)/runtime.GOMAXPROCS(0)+1)) {
+		workers.Go(func() { s.sign(share) })
+	}
+	workers.Wait()
+}
+
+// sign makes the claims of some rows. A bug fails only the row that has set it off.
+func (s *Sender) sign(rows []*row) {
+	for _, row := range rows {
+		row.item.Claim, row.item.Err = contain.Value(nil, func() (*protocol.Claim, error) {
+			traits := eventtraits.Traits{Digest: row.digest(), IsMinute: row.unit == time.Minute}
+			return s.signer.Sign(row.user.subjects[0].Hash, row.claimType, row.at, traits, s.key)
+		})
+	}
 }
 
 // read returns the rows that are valid events, with their users. The other rows get their answer.
@@ -160,6 +202,7 @@ func (s *Sender) accept(ctx context.Context, r Request, items []intake.Item) {
 	}
 	from := s.from
 	from.Run = r.Run
+	from.Imports = s.Imports(r)
 	switch {
 	case r.List:
 		s.events.Intake.AcceptBatch(ctx, from, items)
