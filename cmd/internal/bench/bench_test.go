@@ -105,7 +105,7 @@ func TestEventsHasEveryShape(t *testing.T) {
 	}
 	for _, want := range []string{
 		"by time: disk", "by customer: disk", "of one customer", "known from an earlier domain", "50 public events",
-		"with IDs: disk",
+		"with IDs: disk", "default limits: new rows", "p95 of a history", "the larger share",
 	} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table has no line for %q:\n%s", want, &table)

@@ -73,6 +73,11 @@ func benchEvents(ctx context.Context, w *suite) (all []Measurement, _ error) {
 				}
 				all = append(all, measured...)
 			}
+			measured, err := w.measureImport(ctx, store, rows)
+			if err != nil {
+				return nil, fmt.Errorf("an import of %d rows on %s: %w", rows, store, err)
+			}
+			all = append(all, measured...)
 		}
 	}
 	return all, nil

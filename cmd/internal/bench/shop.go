@@ -30,18 +30,18 @@ type shop struct {
 	database   string // the URL of the node's schema, or "" for files
 }
 
-// openShop starts a build's node without rate limits, and sets up a shop that can send events. The
-// caller closes the shop.
-func (w *suite) openShop(ctx context.Context, b build, store, visibility string) (_ *shop, err error) {
+// openShop starts a build's node, and sets up a shop that can send events. The node has no rate limits
+// unless their flags are given. The caller closes the shop.
+func (w *suite) openShop(ctx context.Context, b build, store, visibility string, limits ...string) (_ *shop, err error) {
 	name := b.folder + "-shop"
 	s := &shop{visibility: visibility}
 	if s.desk, err = w.newDesk(name, b.program); err != nil {
 		return nil, err
 	}
-	flags := []string{
-		noStorageBudget, "--limits-domain-per-second=0", "--limits-lookup-per-second=0",
-		"--discovery-refetch-age=10ms", "--discovery-refetch-every=10ms",
+	if len(limits) == 0 {
+		limits = []string{noStorageBudget, "--limits-domain-per-second=0", "--limits-lookup-per-second=0"}
 	}
+	flags := append([]string{"--discovery-refetch-age=10ms", "--discovery-refetch-every=10ms"}, limits...)
 	if store == StorePostgres {
 		if s.database, err = newSchema(w.Database); err != nil {
 			return nil, err
@@ -158,11 +158,15 @@ func ownEntries(logs []client.HeldLog) (entries int) {
 	return entries
 }
 
-// sendStoring sends an export, and fails unless the node logs so many events.
+// sendStoring sends an export, and fails unless the node's new entries fit so many new events.
 func (s *shop) sendStoring(ctx context.Context, orders []order, want int) (sendCost, error) {
 	const ownRecords = 5 // the node may log a few records of its own, such as the observation of a key
+	least := want
+	if s.visibility == privateEvents { // those of one request share an entry
+		least = (want + client.MaxBatch - 1) / client.MaxBatch
+	}
 	spent, err := s.send(ctx, orders)
-	if err == nil && (spent.logged < want || spent.logged > want+ownRecords) {
+	if err == nil && (spent.logged < least || spent.logged > want+ownRecords) {
 		err = fmt.Errorf("the node has logged %d entries for %d rows, of which %d were new",
 			spent.logged, spent.rows, want)
 	}
