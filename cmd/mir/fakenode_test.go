@@ -35,6 +35,7 @@ const ingestedAt = "2026-11-01T00:00:00Z"
 // for the domain busy.example.com. For liar.example.com it returns another claim, for
 // endless.example.com endless pages, and the claims of erased.example.com are erased. Of partner.example.com it takes two new
 // claims a second, and five a day. For gone.example.com it is busy once, and then closes the connection once.
+// For limit.example.com it repeats the size of the page that was asked for.
 func startFakeNode(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 0 {
 		ts.Fatalf("usage: fakenode")
@@ -183,6 +184,10 @@ func notFound(w http.ResponseWriter, _ *http.Request) {
 func (n *fakeNode) list(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if r.FormValue("domain") == "limit.example.com" {
+		fmt.Fprintf(w, `{"claims":[],"nextCursor":null,"limit":%q}`, r.FormValue("limit"))
+		return
+	}
 	if r.FormValue("domain") == "endless.example.com" {
 		page, _ := strconv.Atoi(r.FormValue("cursor"))
 		other := strconv.Itoa(page + 1)

@@ -52,6 +52,9 @@ func PrintList[T any](
 		return WithHint(fmt.Sprintf("--limit %d: a page has 1 to %d %ss", l.limit, maxListLimit, l.Noun),
 			"--all lists all pages.")
 	}
+	if l.all && !c.cmd.Flags().Changed("limit") {
+		l.limit = maxListLimit
+	}
 	query.Set("limit", strconv.Itoa(l.limit))
 	header, cursor := l.Header, l.cursor
 	used := reply.Cursors{}
