@@ -23,6 +23,7 @@ import (
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/mediatype"
+	"mirnode/internal/reading/gather"
 )
 
 // artifact is a file that an assertion is about. The file itself never leaves the machine.
@@ -38,6 +39,8 @@ type artifact struct {
 	signed  signedText // what kind of document it is, if the command checks signatures
 	private bool       // the hashes in its text may be those of a claim, and must not be sent
 	scanned *scan.File // see scan; nil if the file is remote
+
+	ahead <-chan *gather.File // see startLookAhead, which uses scanned until it has sent the result
 
 	// What a short text is, or a file that its owner may take for another one.
 	digest      string // the SHA-256 in the text

@@ -32,7 +32,7 @@ func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 	}
 	// Only the result keeps the decoded file. The path stays, because a miss reads the file's labels.
 	defer func() { a.scanned = scan.NewFile(a.scanned.Path(), a.mime) }()
-	file := gather.Of(cmd.Context(), a.scan(cmd))
+	file := a.codes(cmd)
 	if cli.Flag(cmd, flagSearchSound) == "true" {
 		file.SearchSound(cmd.Context())
 	}

@@ -169,7 +169,10 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 	files := &asker{wantRecords: several}
 	var batch []lookup
 	var coverage *client.Coverage
+	reach, stop := startLookAhead(cmd, questions)
+	defer stop()
 	for i, q := range questions {
+		reach(i)
 		if len(batch) == 0 {
 			if batch, err = askBatch(node, questions[i:], filter, files); err != nil {
 				return err
