@@ -84,8 +84,36 @@ func inLookUp(pattern, replacement string) alteration {
 		if hasRecords(path) {
 			return body
 		}
-		return everywhere(pattern, replacement)(path, body)
+		records := suppliedRecords(body)
+		if records == "" {
+			return everywhere(pattern, replacement)(path, body)
+		}
+		before, after, _ := strings.Cut(body, records)
+		alter := everywhere(pattern, replacement)
+		return alter(path, before) + records + alter(path, after)
 	}
+}
+
+// suppliedRecords returns the member "records" of an answer with the comma before it, or "".
+func suppliedRecords(body string) string {
+	var answer struct{ Records json.RawMessage }
+	if json.Unmarshal([]byte(body), &answer) != nil || answer.Records == nil {
+		return ""
+	}
+	return `,"records":` + string(answer.Records)
+}
+
+// withholdRecords supplies no assertion's records, neither with an answer nor on request.
+func withholdRecords(path, body string) string {
+	if hasRecords(path) {
+		return ""
+	}
+	return recordsOnRequest(path, body)
+}
+
+// recordsOnRequest makes a reader fetch each assertion's records.
+func recordsOnRequest(_, body string) string {
+	return strings.Replace(body, suppliedRecords(body), "", 1)
 }
 
 // spoil changes the signatures of the records that have a member such as mirAssertion.

@@ -201,7 +201,7 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, q check.Question
 	if err := r.mirror.confirm(ctx, node); err != nil {
 		return none, err
 	}
-	exact, err := node.Client.LookUp(ctx, q.Hash, "")
+	exact, err := lookUpWithRecords(ctx, node.Client, q.Hash)
 	if err != nil {
 		return none, err
 	}

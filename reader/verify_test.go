@@ -83,10 +83,22 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 			n.testSelfStyledMirror(t, ask, unvouched[name])
 			n.testFalseMirrors(t, ask)
 			n.testNextNode(t, ask, spoil("mirAssertion"))
-			n.testNextNode(t, ask, refuse("/assertions/assertion_"))
+			n.testNextNode(t, ask, withholdRecords)
 			n.testNextNode(t, ask, inLookUp(`news\.test`, "other.test"))
 		})
 	}
+	for _, name := range []string{"Go", "JavaScript"} {
+		for wantRequests, alter := range map[int32]alteration{1: nil, 2: recordsOnRequest} {
+			mock := startMock(t, n.Node(0).URL, alter)
+			got := readers[name](t, question{Nodes: mock.url, File: "denied.txt"})
+			if got.String() != "exact verified" || mock.requests.Load() != wantRequests {
+				t.Errorf("in %s, a known file gave %q after %d requests, want a verified statement after %d",
+					name, got, mock.requests.Load(), wantRequests)
+			}
+		}
+	}
+	n.testSeveralPictures(t)
+
 	// Only JavaScript gets these members from the node.
 	n.testAlterations(t, inJavaScript, []altered{
 		{"another state", "denied.txt", inLookUp(`"not-theirs"`, `"theirs"`), refuted},
@@ -175,7 +187,7 @@ func alterations(t *testing.T, unvouched string) []altered {
 
 		{"another domain", "denied.txt", inLookUp(`news\.test`, "other.test"), unvouched},
 		{"an invented change of domain", "denied.txt", inLookUp(`"anchor":`, moved), unvouched},
-		{"no records", "denied.txt", refuse("/assertions/assertion_"), "exact no-record"},
+		{"no records", "denied.txt", withholdRecords, "exact no-record"},
 		{"no endorsement", "endorsed.txt", refuse("/declarations"), unvouched},
 		{"a dropped reason", "withdrawn.txt", inLookUp("Our mistake", ""), "exact no-record"},
 		{"an unsigned withdrawal", "withdrawn.txt", everywhere(`"revocation":\{`, `"unknown":{`), "exact changed"},
@@ -213,6 +225,24 @@ func (n *newsroom) testRequests(t *testing.T, ask lookUp) {
 	}
 }
 
+// testSeveralPictures checks that pictures which are decoded ahead of their turn get their own answers, in order.
+func (n *newsroom) testSeveralPictures(t *testing.T) {
+	files := []string{"detailed-copy.jpg", "denied.txt", "unknown.jpg", "plain-copy.jpg", "detailed-copy.jpg"}
+	want := []string{"copy verified", "exact verified", "nothing", "alike verified", "copy verified"}
+	command := n.command(t, append([]string{"lookup", "--json"}, files...)...)
+	out, _ := command.Output() // the exit code is 1, because copies do not count
+	answers := json.NewDecoder(bytes.NewReader(out))
+	for i, file := range files {
+		var got struct {
+			File   string
+			Answer outcome
+		}
+		if err := answers.Decode(&got); err != nil || got.File != file || got.Answer.String() != want[i] {
+			t.Errorf("answer %d is %q about %s (%v), want %q about %s", i, got.Answer, got.File, err, want[i], file)
+		}
+	}
+}
+
 // testSelfStyledMirror has a node call itself a mirror, and give one domain's statement and keys to another.
 // Readers take its keys only if its address shows that it is on their own machine.
 func (n *newsroom) testSelfStyledMirror(t *testing.T, ask lookUp, unvouched string) {
@@ -239,7 +269,7 @@ func (n *newsroom) testNextNode(t *testing.T, ask lookUp, alter alteration) {
 	release := sync.OnceFunc(func() { close(asked) })
 	defer release()
 	fast := startMock(t, n.Node(0).URL, func(path, body string) string {
-		if hasRecords(path) {
+		if hasRecords(path) || suppliedRecords(body) != "" {
 			release()
 		}
 		return alter(path, body)

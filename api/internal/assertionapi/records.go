@@ -5,9 +5,9 @@ import (
 	"context"
 )
 
-// recordBytesPerFile is the room for records in a look-up, for each file that it asks about. It holds
+// RecordBytesPerFile is the room for records in a look-up, for each file that it asks about. It holds
 // about four usual statements.
-const recordBytesPerFile = 8 << 10
+const RecordBytesPerFile = 8 << 10
 
 // withRecords adds the member "records" to an answer about so many files, if it is wanted.
 func (a *API) withRecords(wanted bool, files int, build builder) builder {
@@ -21,7 +21,7 @@ func (a *API) withRecords(wanted bool, files int, build builder) builder {
 		}
 		ids := idsIn(b, "assertion_")
 		b = append(b[:bytes.LastIndexByte(b, '}')], `,"records":`...)
-		b, err = a.Reader.AppendRecords(ctx, b, ids, files*recordBytesPerFile)
+		b, err = a.Reader.AppendRecords(ctx, b, ids, files*RecordBytesPerFile)
 		return append(b, '}'), err
 	}
 }

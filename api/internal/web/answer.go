@@ -1,8 +1,12 @@
 package web
 
 import (
+	"context"
+	"encoding/json"
+
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/reading/position"
 	"mirnode/internal/reading/report"
@@ -18,6 +22,8 @@ type answered struct {
 	Comparables []words.Comparable `json:"comparables,omitempty"`
 	// CodeRecords has the signed codes by which each statement has matched, for the reader to verify.
 	CodeRecords map[string][]string `json:"codeRecords,omitempty"`
+	// Records has the proofs of the first statements by ID, which saves the reader a request for each.
+	Records json.RawMessage `json:"records,omitempty"`
 }
 
 // candidate is a statement about a similar file.
@@ -28,15 +34,19 @@ type candidate struct {
 
 // exactAnswer is GET /a/{id}/answer.
 func (a *API) exactAnswer(c *gin.Context) error {
-	return a.writeShared(c, wire.NamedLanguage(c), wire.JSONType[0], (*shared).appendAnswer)
+	return a.writeShared(c, wire.NamedLanguage(c), wire.JSONType[0], a.answerBuilder(c.Request.Context()))
 }
 
 // alikeAnswer is POST /a/{id}/answer.
 func (a *API) alikeAnswer(c *gin.Context) error {
-	return a.writeAlike(c, wire.NamedLanguage(c), wire.JSONType[0], (*shared).appendAnswer)
+	return a.writeAlike(c, wire.NamedLanguage(c), wire.JSONType[0], a.answerBuilder(c.Request.Context()))
 }
 
-func (s *shared) appendAnswer(b []byte) ([]byte, error) {
+func (a *API) answerBuilder(ctx context.Context) builder {
+	return func(s *shared, b []byte) ([]byte, error) { return a.appendAnswer(ctx, s, b) }
+}
+
+func (a *API) appendAnswer(ctx context.Context, s *shared, b []byte) ([]byte, error) {
 	if !s.OfFile() {
 		return b, errNoFile
 	}
@@ -46,10 +56,19 @@ func (s *shared) appendAnswer(b []byte) ([]byte, error) {
 		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak})
 	}
 	page.CodeRecords = map[string][]string{}
+	var ids []string
 	for _, said := range position.Mentioned(s.answer.File) {
+		ids = append(ids, said.Assertion.ID)
 		if records := position.CodeRecords(said); len(records) > 0 {
 			page.CodeRecords[said.Assertion.ID] = records
 		}
+	}
+	if len(ids) > 0 {
+		records, err := a.Records.AppendRecords(ctx, nil, ids, assertionapi.RecordBytesPerFile)
+		if err != nil {
+			return b, err
+		}
+		page.Records = records
 	}
 	text, err := report.Marshal(page)
 	return append(b, text...), err

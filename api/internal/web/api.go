@@ -48,6 +48,11 @@ type Assertions interface {
 	Get(ctx context.Context, id [32]byte, caller *hosted.Caller) (*assertions.Proven, error)
 }
 
+// Records appends the signed records of assertions as a JSON object, and stops after about room bytes.
+type Records interface {
+	AppendRecords(ctx context.Context, dst []byte, ids []string, room int) ([]byte, error)
+}
+
 // Codes reads the content codes that a request asks about, and charges for their look-up.
 type Codes interface {
 	AskedCode(c *gin.Context) (iscc.Code, error)
@@ -77,6 +82,7 @@ type API struct {
 	Store      Store
 	Claims     Claims
 	Assertions Assertions // nil for a node that keeps no assertions
+	Records    Records    // nil if Assertions is
 	Prefixes   Prefixes
 	Codes      Codes
 	Prover     *savedproof.Prover

@@ -524,15 +524,20 @@ function readEndorsement({ issuerId, keyFingerprint: key, endorsedKey, previousK
 }
 var Records = class {
   #node;
+  #supplied;
   /** @type {Map<string, Fetched | undefined>} by assertion */
   #proofs = /* @__PURE__ */ new Map();
   /** @type {Map<string, Endorsement[]>} by issuer */
   #endorsements = /* @__PURE__ */ new Map();
   /** @type {Map<string, import("../mir/bytes.js").Bytes>} by their hashes, which say nothing about their owners */
   #keys = /* @__PURE__ */ new Map();
-  /** @param {import("../mir/client.js").Client} node */
-  constructor(node) {
+  /**
+   * @param {import("../mir/client.js").Client} node
+   * @param {Record<string, any>} [supplied] the proofs that came with the answer, by assertion
+   */
+  constructor(node, supplied) {
     this.#node = node;
+    this.#supplied = supplied;
   }
   /** Returns the node's answer, or undefined if the node refuses for good. @param {string} path */
   #get(path) {
@@ -549,7 +554,7 @@ var Records = class {
   /** @param {string} id @returns {Promise<Fetched | undefined>} */
   async #fetch(id) {
     demand(/^assertion_[0-9a-f]{64}$/.test(id), "an assertion's ID is malformed");
-    const proof = (await this.#get(`/assertions/${id}`))?.proof;
+    const proof = this.#supplied?.[id] ?? (await this.#get(`/assertions/${id}`))?.proof;
     if (!proof?.record) return void 0;
     const assertion = readSigned(proof.record);
     const isAsked = id === `assertion_${assertion.hash}` && typeof assertion.payload.type === "string";
@@ -908,7 +913,7 @@ async function hasLapsed({ domain = "", assertion }, domains) {
 }
 async function verifyAnswer(answer, seen, node, domains) {
   const statements = mentioned(answer);
-  const records = new Records(node);
+  const records = new Records(node, seen.records);
   for (const domain of statements.slice(0, MAX_STATEMENTS).flatMap(vouchers)) void domains.published(domain);
   let lacks = false;
   for (const [i, said] of statements.entries()) {

@@ -86,7 +86,7 @@ async function askAt(node, hash, question, language) {
   if (question.extent && !reply.answer.extent) reply.comparables = [];
   // A node that ignores `extras` would call a file with hidden material a copy.
   if (question.extras?.includes("hidden") && !reply.answer.extras) reply.comparables = [];
-  return /** @type {{answer: Result, candidates: {id: string}[], codeRecords?: Record<string, string[]>}} */ (reply);
+  return /** @type {{answer: Result, candidates: {id: string}[]} & Partial<import("./verify.js").Seen>} */ (reply);
 }
 
 /** @param {Result} answer */
@@ -114,9 +114,10 @@ async function checkAt(node, hash, copy, domainsFor, language) {
     return { ...reply, answer: reply }; // so that the chosen answer comes back with its records
   });
   if (gathered.uncompared) throw gathered.uncompared;
-  const { answer, codeRecords = {} } = gathered.answer;
+  const { answer, codeRecords = {}, records } = gathered.answer;
   const { coverage, incomplete, onlySilence } = answer;
-  const unbacked = await verifyAnswer(answer, { hash, copy, comparisons, codeRecords }, node, domainsFor(coverage));
+  const seen = { hash, copy, comparisons, codeRecords, records };
+  const unbacked = await verifyAnswer(answer, seen, node, domainsFor(coverage));
   return { value: answer, coverage, lacks: unbacked || (incomplete && !onlySilence) };
 }
 

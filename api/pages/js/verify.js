@@ -16,6 +16,7 @@ export { OwnMirror } from "./verify/ownmirror.js";
  * @property {import("./evidence.js").Copy} copy
  * @property {(import("./evidence.js").Comparable & {result: import("./evidence.js").Result})[]} comparisons
  * @property {Record<string, string[]>} codeRecords by statement, as the node has sent them
+ * @property {Record<string, unknown>} [records] the proofs that came with the answer, by statement
  */
 /**
  * @typedef {object} Findings what one statement rests on
@@ -115,7 +116,7 @@ async function hasLapsed({ domain = "", assertion }, domains) {
  */
 export async function verifyAnswer(answer, seen, node, domains) {
   const statements = mentioned(answer);
-  const records = new Records(node);
+  const records = new Records(node, seen.records);
   // The look-ups start together, so that slow domains do not add up.
   for (const domain of statements.slice(0, MAX_STATEMENTS).flatMap(vouchers)) void domains.published(domain);
   let lacks = false;

@@ -49,6 +49,7 @@ function readEndorsement({ issuerId, keyFingerprint: key, endorsedKey, previousK
 
 export class Records {
   #node;
+  #supplied;
   /** @type {Map<string, Fetched | undefined>} by assertion */
   #proofs = new Map();
   /** @type {Map<string, Endorsement[]>} by issuer */
@@ -56,9 +57,13 @@ export class Records {
   /** @type {Map<string, import("../mir/bytes.js").Bytes>} by their hashes, which say nothing about their owners */
   #keys = new Map();
 
-  /** @param {import("../mir/client.js").Client} node */
-  constructor(node) {
+  /**
+   * @param {import("../mir/client.js").Client} node
+   * @param {Record<string, any>} [supplied] the proofs that came with the answer, by assertion
+   */
+  constructor(node, supplied) {
     this.#node = node;
+    this.#supplied = supplied;
   }
 
   /** Returns the node's answer, or undefined if the node refuses for good. @param {string} path */
@@ -78,7 +83,7 @@ export class Records {
   /** @param {string} id @returns {Promise<Fetched | undefined>} */
   async #fetch(id) {
     demand(/^assertion_[0-9a-f]{64}$/.test(id), "an assertion's ID is malformed");
-    const proof = (await this.#get(`/assertions/${id}`))?.proof;
+    const proof = this.#supplied?.[id] ?? (await this.#get(`/assertions/${id}`))?.proof;
     if (!proof?.record) return undefined;
     const assertion = readSigned(proof.record);
     const isAsked = id === `assertion_${assertion.hash}` && typeof assertion.payload.type === "string";
