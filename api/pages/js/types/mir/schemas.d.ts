@@ -370,7 +370,7 @@ export interface components {
             legal?: boolean;
         };
         Domain: string;
-        /** @description With `records=true`, the `proof` of `GET /assertions/{assertionId}` for each ID, with null for every receipt. The node stops adding records after about 8 KiB for each file in the request, so fetch any assertion that is missing. */
+        /** @description The `proof` of `GET /assertions/{assertionId}` for each ID, with null for every receipt. A look-up has it only with `records=true`. The node stops adding records after about 8 KiB for each file in the request, so fetch any assertion that is missing. */
         SuppliedRecords: {
             [key: string]: Record<string, unknown>;
         };
