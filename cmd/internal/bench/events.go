@@ -97,7 +97,7 @@ func (w *suite) compareExport(ctx context.Context, store string, shape exportSha
 		if err != nil {
 			return nil, fmt.Errorf("%s, at %s: %w", title, b.name, err)
 		}
-		side := costs.measurements(store, shape)
+		side := costs.measurements(shape)
 		for i := range side {
 			side[i].Name = title + ": " + side[i].Name
 		}
@@ -154,10 +154,9 @@ func sendAtEarlierDomains(ctx context.Context, s *shop, orders []order) error {
 
 // measurements leaves out the processor times where the system does not report them. Public events
 // get no figure for the disk, because their index may still be in memory.
-func (c exportCosts) measurements(store string, shape exportShape) (all []Measurement) {
-	add := func(name string, value float64, unit string) *Measurement {
+func (c exportCosts) measurements(shape exportShape) (all []Measurement) {
+	add := func(name string, value float64, unit string) {
 		all = append(all, Measurement{Name: name, Value: value, Unit: unit})
-		return &all[len(all)-1]
 	}
 	if c.fresh.busy > 0 {
 		add("processor time for a new row", c.fresh.microsecondsEach(), "µs")
