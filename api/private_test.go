@@ -85,7 +85,7 @@ func TestAListOfPrivateEventsSharesAnEntry(t *testing.T) {
 		receipt, receiptErr := translog.ParseReceipt([]byte(event.Receipt))
 		entry, entryErr := protocol.ParseEntry(receipt.Entry)
 		if err := errors.Join(claimErr, saltErr, receiptErr, entryErr); err != nil {
-			t.Fatalf("%s: %v", what, err)
+			t.Fatalf("reading the claim, salt and receipt of %s: %v, want no error", what, err)
 		}
 		err := translog.CheckCommitment(entry.Record, protocol.Commitment(salt, claim.RecordHash()), event.List)
 		if err != nil || event.List == nil || event.List.Index != index || event.List.Size != 3 {

@@ -27,7 +27,7 @@ func (s *Service) AppendSameFile(
 	return s.appendSimilar(ctx, dst, asked)
 }
 
-// SameFile is [Service.AppendSameFile] with a value as its result.
+// SameFile makes the search of [Service.AppendSameFile], and returns the answer as a value instead of JSON.
 func (s *Service) SameFile(ctx context.Context, id [32]byte) (*client.Similar, error) {
 	asked, err := s.searchLike(ctx, id)
 	if err != nil {
