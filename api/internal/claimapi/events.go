@@ -103,13 +103,13 @@ func (a *API) answerEvents(
 	}
 	isImport := sender.Imports(request)
 	if isImport {
-		leave, busy := a.Limit.Pacer.AdmitImport(sender.Domain())
+		leave, busy := a.Limit.AdmitImport(sender.Domain())
 		if busy != nil {
 			return busy
 		}
 		defer leave()
 		leaveBatches() // otherwise the client's live orders might wait for this place
-		err = a.Limit.Pacer.InTurn(c.Request.Context(), sender.Domain(), send)
+		err = a.Limit.InTurn(c.Request.Context(), sender.Domain(), send)
 	} else {
 		err = send()
 	}

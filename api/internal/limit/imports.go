@@ -20,11 +20,8 @@ const (
 
 // AdmitImport gives a request of a verified domain's import a place in memory, or returns ErrBusy.
 // After nil, the caller calls leave once the request has been answered.
-func (p *Pacer) AdmitImport(domain string) (leave func(), err error) {
-	if p == nil {
-		return func() {}, nil
-	}
-	place := p.importPlaces.TryAcquire(lookalike.Registrable(domain), 1)
+func (s *Set) AdmitImport(domain string) (leave func(), err error) {
+	place := s.importPlaces.TryAcquire(lookalike.Registrable(domain), 1)
 	if place == nil {
 		return nil, ErrBusy
 	}
@@ -33,11 +30,8 @@ func (p *Pacer) AdmitImport(domain string) (leave func(), err error) {
 
 // InTurn calls work when it is the turn of a verified domain's import. The error is ErrBusy, the
 // context's, or that of work. Other shops are waiting, so work must not wait for the client.
-func (p *Pacer) InTurn(ctx context.Context, domain string, work func() error) error {
-	if p == nil {
-		return work()
-	}
-	turn, err := p.importTurns.Acquire(ctx, lookalike.Registrable(domain), 1)
+func (s *Set) InTurn(ctx context.Context, domain string, work func() error) error {
+	turn, err := s.importTurns.Acquire(ctx, lookalike.Registrable(domain), 1)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package limit
 import (
 	"context"
 	"net/netip"
-	"runtime"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -39,20 +38,13 @@ type Pacer struct {
 	clients recent.Cache[netip.Addr, *pacedClient]
 	paused  *Quota[netip.Addr]
 	crowd   crowd
-
-	// These are for imports, by the registrable domain of their shop.
-	importPlaces, importTurns *Quota[string]
 }
 
 // NewPacer returns a pacer that lets clients send as many requests a second as the largest of their
 // budgets allows: only what budgets allow at once is spread over some time. It returns nil where one of
 // them has no limit.
 func NewPacer(l Limits) *Pacer {
-	p := &Pacer{
-		paused:       newQuota[netip.Addr](maxPaused, maxPausedOfClient, 0, 0),
-		importPlaces: newQuota[string](maxImports, maxImportsOfShop, 0, 0),
-		importTurns:  newQuota[string](int64(max(1, runtime.GOMAXPROCS(0)/2)), 1, maxImports, importPatience),
-	}
+	p := &Pacer{paused: newQuota[netip.Addr](maxPaused, maxPausedOfClient, 0, 0)}
 	for _, allowed := range []Rate{l.Read, l.Submit, l.Verify, l.Peer} {
 		if allowed.PerSecond <= 0 {
 			return nil

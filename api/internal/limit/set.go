@@ -49,6 +49,9 @@ type Set struct {
 	imports                         *Budget[string] // see ImportOf
 	// tiers has the budgets of the operator's tiers, by payer. They replace the two above.
 	tiers map[string]map[hosted.Use]*Budget[string]
+
+	// These are for imports of private events, by the registrable domain of their shop.
+	importPlaces, importTurns *Quota[string]
 }
 
 // NewSet returns full budgets and free semaphores.
@@ -86,8 +89,10 @@ func NewSet(o Options) *Set {
 	s.Pages = newQuota[netip.Addr](
 		max(PageReserve, w.PageBytes), max(PageReserve, w.ClientPages), w.Waiting, w.Patience)
 	// Pictures get half of the processors, and clients take turns. Few of them would ask again, so they wait longer.
-	drawers := int64(max(1, runtime.GOMAXPROCS(0)/2))
-	s.Drawings = newQuota[netip.Addr](drawers, drawers, w.Waiting, w.Deadline*3/4)
+	half := int64(max(1, runtime.GOMAXPROCS(0)/2))
+	s.Drawings = newQuota[netip.Addr](half, half, w.Waiting, w.Deadline*3/4)
+	s.importPlaces = newQuota[string](maxImports, maxImportsOfShop, 0, 0)
+	s.importTurns = newQuota[string](half, 1, maxImports, importPatience)
 	return s
 }
 
