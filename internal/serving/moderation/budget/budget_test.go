@@ -243,23 +243,38 @@ func TestTheForecastCountsBackupsOnTheSameDisk(t *testing.T) {
 	}
 }
 
+// mailbox keeps the reasons of the notices that a ledger sends.
+type mailbox struct{ reasons []string }
+
+func (*mailbox) Creator(string) string      { return "" }
+func (*mailbox) Invited(budget.Sender) bool { return false }
+
+func (m *mailbox) Tell(_ budget.Sender, reason string) error {
+	m.reasons = append(m.reasons, reason)
+	return nil
+}
+
 func TestAnImportLeavesRoomForLiveOrders(t *testing.T) {
 	for name, test := range map[string]struct {
 		limits budget.Limits
 		domain string
+		age    time.Duration
 		want   int64 // the bytes that the import can use
 	}{
-		"its own budget":         {budget.Limits{Domain: 10_000}, "second.test", 32_000},
-		"the budget of all":      {budget.Limits{Strangers: 10_000}, "second.test", 25_600},
-		"the disk":               {budget.Limits{Reserve: 50_000}, "second.test", 40_000},
-		"the disk, while exempt": {budget.Limits{Reserve: 50_000}, "partner.test", 40_000},
+		"its own budget":            {budget.Limits{Domain: 10_000}, "second.test", 0, 32_000},
+		"its budget for old claims": {budget.Limits{Domain: 20_000}, "second.test", 72 * time.Hour, 32_000},
+		"the budget of all":         {budget.Limits{Strangers: 10_000}, "second.test", 0, 25_600},
+		"the disk":                  {budget.Limits{Reserve: 50_000}, "second.test", 0, 40_000},
+		"the disk, while exempt":    {budget.Limits{Reserve: 50_000}, "partner.test", 0, 40_000},
 	} {
 		w := newWorld(t, test.limits)
 		w.disk = budget.Disk{Free: 100_000, Capacity: 1e9}
-		w.sync()
+		var team mailbox
+		w.options.Senders = &team
+		w.open()
 		var used int64
 		for range mostClaims {
-			c := w.claim(test.domain, 0, 0)
+			c := w.claim(test.domain, test.age, 0)
 			charge := w.Submitted(c).InImport()
 			checked := w.Check(charge)
 			if _, err := w.Spend(charge); (err == nil) != (checked == nil) {
@@ -271,7 +286,10 @@ func TestAnImportLeavesRoomForLiveOrders(t *testing.T) {
 		if used > test.want || used < test.want-1_500 {
 			t.Errorf("%s: the import has used %d bytes, want just under %d", name, used, test.want)
 		}
-		if live, refused := w.fill(test.domain, 0, 0); live < 5_000 {
+		if err := w.SendNotices(); err != nil || len(team.reasons) > 0 {
+			t.Errorf("%s: SendNotices = %v and told the team %q, want no notice of an import", name, err, team.reasons)
+		}
+		if live, refused := w.fill(test.domain, test.age, 0); live < 5_000 {
 			t.Errorf("%s: live orders got %d bytes and then %v, want at least 5,000", name, live, refused)
 		}
 	}

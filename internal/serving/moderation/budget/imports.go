@@ -15,7 +15,8 @@ func (c Charge) InImport() Charge {
 	return c
 }
 
-// checkImport refuses a charge that would take the room of live orders. The caller holds mu.
+// checkImport refuses a charge that would take the room of live orders. The team gets no notice,
+// because its orders still fit and the sender sees the refusal. The caller holds mu.
 func (l *Ledger) checkImport(who payer, c Charge, now time.Time) error {
 	if reserve := l.reserve(); reserve > 0 && l.disk.Free-c.bytes < reserve+reserve/5 {
 		l.refused++
@@ -36,6 +37,9 @@ func (l *Ledger) checkImport(who payer, c Charge, now time.Time) error {
 	case own > 0 && a.total()+c.bytes > fourFifths(own):
 		message = fmt.Sprintf("imports can use four fifths of the daily storage budget of %s, and that is used up",
 			who.Domain)
+	case own > 0 && c.class == old && a.bytes[old]+c.bytes > fourFifths(own/oldShare):
+		message = fmt.Sprintf("imports can use four fifths of the daily storage budget of %s for claims that are "+
+			"more than two days old, and that is used up", who.Domain)
 	case group > 0 && *used+c.bytes > fourFifths(group):
 		message = "this node has stored as much as it accepts from imports in one day"
 	default:
@@ -43,7 +47,6 @@ func (l *Ledger) checkImport(who payer, c Charge, now time.Time) error {
 	}
 	a.refused++
 	l.refused++
-	l.noteRefusal(who, c, message)
 	return &refusal.Error{
 		Kind: refusal.TooMany, RetryAfter: l.today.Add(day).Sub(now), Message: message,
 		Hint: "the stored events are kept, and live orders still fit; to continue, send the same list again after " +
