@@ -41,6 +41,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/serving/moderation/block"
 	"mirnode/internal/serving/moderation/budget"
 	"mirnode/internal/serving/moderation/erasure"
@@ -84,7 +85,8 @@ type Pacer interface {
 // Plan is what a partner may still use. It belongs to one request.
 type Plan interface {
 	// Charge counts n claims, or as many as the plan allows. It returns how many it counted, and why
-	// that is not all. Charging 0 only tells the partner what is left.
+	// that is not all. That error is a refusal of the kind TooMany only if a quota is used up, and not
+	// for a rate, which refills steadily. Charging 0 only tells the partner what is left.
 	Charge(n int) (counted int, err error)
 	// Refund gives back n of the claims that were counted.
 	Refund(n int)
@@ -157,7 +159,7 @@ type Item struct {
 
 	provenance store.Provenance // how it was verified
 	held       bool             // the node has the claim from another node
-	lacksRoom  bool             // Err is from the storage budgets
+	lacksRoom  bool             // Err is from the storage budgets or a quota of the plan
 	charge     budget.Charge    // what it costs on disk
 	refund     func()           // gives that back; nil until it is charged
 }
@@ -188,8 +190,9 @@ func (in *Intake) AcceptBatch(ctx context.Context, from Sender, items []Item) {
 	}
 }
 
-// OutOfRoom returns the refusal of the storage budgets if they have refused one of the answered items,
-// and none is newly stored. Otherwise it returns nil.
+// OutOfRoom returns the refusal of a storage budget or a plan's quota if that has refused one of the
+// answered items, and none is newly stored. Otherwise it returns nil. A rate does not count, because
+// the sender only has to wait for it.
 func OutOfRoom(items []Item) (refused error) {
 	for i := range items {
 		switch item := &items[i]; {
@@ -397,6 +400,7 @@ func (r *request) chargePlan() (charged int) {
 	charged, err := r.from.Plan.Charge(len(items))
 	for _, item := range items[charged:] {
 		item.Err = err
+		item.lacksRoom = refusal.Is(err, refusal.TooMany)
 	}
 	return charged
 }
