@@ -2,7 +2,7 @@
 // Every node serves the manual for this code at /manual/guides/look-up-a-file.
 
 // js/mir/bytes.js
-var hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
+var hex = (bytes) => bytes.reduce((text, b) => text + b.toString(16).padStart(2, "0"), "");
 
 // js/mir/sha256.js
 var WHOLE = 32 << 20;

@@ -32,8 +32,8 @@ function bytesOf(data) {
   if (data instanceof Uint8Array || data instanceof ArrayBuffer) return new Uint8Array(data);
   throw new TypeError("claims and keys must be the text or bytes that you received, not parsed JSON");
 }
-var latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");
-var hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
+var latin1 = (bytes) => bytes.reduce((text, b) => text + String.fromCharCode(b), "");
+var hex = (bytes) => bytes.reduce((text, b) => text + b.toString(16).padStart(2, "0"), "");
 function base64(s) {
   if (s.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(s) || btoa(atob(s)) !== s) return null;
   return Uint8Array.from(atob(s), (c) => c.charCodeAt(0));
@@ -88,7 +88,8 @@ function decimal({ sign, digits, point }) {
   if (point > 0) return `${sign}${digits.slice(0, point)}.${digits.slice(point)}`;
   return `${sign}0.${"0".repeat(-point)}${digits}`;
 }
-var byCodePoint = (a, b) => latin1(bytesOf(a.name)) < latin1(bytesOf(b.name)) ? -1 : 1;
+var encoded = (name) => /^[ -~]*$/.test(name) ? name : latin1(bytesOf(name));
+var byCodePoint = (a, b) => encoded(a.name) < encoded(b.name) ? -1 : 1;
 function asJavaScript(a, b) {
   const [i, j] = [arrayIndex(a.name), arrayIndex(b.name)];
   if (i !== null && j !== null) return i - j;
@@ -118,6 +119,7 @@ function checkOptions({ keys, network = "production", maxAge = 0 } = {}) {
 // js/mir/json.js
 var utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 var LONE_SURROGATE = /\p{Surrogate}/u;
+var PLAIN_STRING = /"[ !#-[\]-~]*"/y;
 function parse(bytes, depth) {
   const text = latin1(bytes);
   let at = 0;
@@ -140,6 +142,11 @@ function parse(bytes, depth) {
   };
   function string() {
     const from = at;
+    PLAIN_STRING.lastIndex = at;
+    if (PLAIN_STRING.test(text)) {
+      at = PLAIN_STRING.lastIndex;
+      return { kind: "string", literal: text.slice(from, at), text: text.slice(from + 1, at - 1), bad: false };
+    }
     match(/"(?:[^"\\\x00-\x1f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y);
     const literal = bytes.subarray(from, at);
     let [source2, bad] = ["", false];
@@ -433,6 +440,7 @@ function daysIn(year, month) {
 
 // js/mir/keys.js
 var MAX_DOCUMENT = 64 * 1024;
+var MAX_KEPT_KEYS = 1024;
 var P = 2n ** 255n - 19n;
 var D = mod(-121665n * inverse(121666n));
 var P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
@@ -441,8 +449,17 @@ async function verifies(raw, text, signature) {
   const ecdsa = raw.length === 65;
   if (signature?.length !== 64 || ecdsa && BigInt(`0x${hex(signature.subarray(32))}`) > P256_ORDER / 2n) return false;
   const algorithm = ecdsa ? { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } : "Ed25519";
+  return crypto.subtle.verify(algorithm, await imported(raw, algorithm), signature, bytesOf(text));
+}
+var importedKeys = /* @__PURE__ */ new Map();
+async function imported(raw, algorithm) {
+  const digits = hex(raw);
+  const known = importedKeys.get(digits);
+  if (known) return known;
   const key = await crypto.subtle.importKey("raw", raw, algorithm, false, ["verify"]);
-  return crypto.subtle.verify(algorithm, key, signature, bytesOf(text));
+  if (importedKeys.size === MAX_KEPT_KEYS) importedKeys.clear();
+  importedKeys.set(digits, key);
+  return key;
 }
 function readKeys(document2, usable = isKey) {
   const keys = /* @__PURE__ */ new Map();
@@ -496,12 +513,11 @@ function isKey(raw) {
   const digits = hex(raw);
   if (validKeys.has(digits)) return true;
   if (!isPoint(raw)) return false;
-  if (validKeys.size === MAX_VALID_KEYS) validKeys.clear();
+  if (validKeys.size === MAX_KEPT_KEYS) validKeys.clear();
   validKeys.add(digits);
   return true;
 }
 var validKeys = /* @__PURE__ */ new Set();
-var MAX_VALID_KEYS = 1024;
 function isPoint(raw) {
   const number = BigInt(`0x${hex(raw.toReversed())}`);
   const sign = number >> 255n;
@@ -1811,8 +1827,8 @@ ${facts}`];
   return { origin, signer, size: Number(size), logRoot, root: root2, time: new Date(Number(time2)), line, text, checkText };
 }
 async function signsNote(keys, text, line) {
-  const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
-  const bytes = base64(encoded ?? "");
+  const [, name, encoded2] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
+  const bytes = base64(encoded2 ?? "");
   if (bytes?.length !== 68) return false;
   const id = hex(bytes.subarray(0, 4));
   const key = keys.find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));

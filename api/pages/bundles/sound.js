@@ -2,7 +2,7 @@
 // Every node serves the manual for this code at /manual/guides/look-up-a-file.
 
 // js/mir/bytes.js
-var latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");
+var latin1 = (bytes) => bytes.reduce((text, b) => text + String.fromCharCode(b), "");
 var toBase64 = (bytes) => btoa(latin1(bytes));
 var toBase64url = (bytes) => toBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 

@@ -1,7 +1,9 @@
 // Makes the codes of a file for reader.js. Unlike the page, it throws if they cannot be made.
+import { textAt } from "./container.js";
 import { compareWith } from "./detail.js";
 import { extentOf } from "./extent.js";
 import { pictureCodes } from "./picture.js";
+import { extrasOf, tracksOf } from "./tracks.js";
 
 /** @typedef {import("./decoded.js").Pixels} Pixels */
 
@@ -34,7 +36,7 @@ async function prepareRecording(file, { samples, searchSound }, film) {
   const cause = recording.problems.sound;
   if (!sound && cause) throw new TypeError(cause.message, { cause });
   if (!sound && !film) throw new TypeError("the sound is too short, too quiet or too steady to be recognised");
-  const extras = await (await import("./tracks.js")).extrasOf(file);
+  const extras = await extrasOf(file);
   return { sound, extras, compare: (signed) => recording.compare(signed) };
 }
 
@@ -55,11 +57,11 @@ async function prepareVideo(file, options) {
 /** Makes a file's codes. @param {Blob} file @param {Options} options @returns {Promise<Prepared>} */
 export async function prepare(file, options) {
   const { pixels, searchSound } = options;
-  const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 16).arrayBuffer()));
+  const start = await textAt(file, 0, 64);
   const isPicture = PICTURE.test(start) || file.type.startsWith("image/");
   const isVideo = !isPicture && (VIDEO.test(start) || file.type.startsWith("video/"));
   if (!pixels && !isPicture) {
-    const tracks = await (await import("./tracks.js")).tracksOf(file);
+    const tracks = await tracksOf(file, start);
     if (tracks?.video === 0 && !searchSound) return { search: "unheard", codes: [] };
     if (tracks?.video === 0) return { codes: [], ...(await prepareRecording(file, options)) };
     return isVideo ? prepareVideo(file, options) : { search: "unsupported", codes: [] };

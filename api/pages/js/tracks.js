@@ -77,9 +77,12 @@ const FORMATS = [
   [/^caff\0/, "audio/x-caf"],
 ];
 
-/** Returns null unless a file is a recording in a known format. @param {Blob} file @returns {Promise<Tracks | null>} */
-export async function tracksOf(file) {
-  const start = await textAt(file, 0, 64);
+/**
+ * Returns null unless a file is a recording in a known format.
+ * @param {Blob} file @param {string} [start] its first 64 bytes @returns {Promise<Tracks | null>}
+ */
+export async function tracksOf(file, start) {
+  start ??= await textAt(file, 0, 64);
   const [, soundType, count] = FORMATS.find(([mark]) => mark.test(start)) ?? [];
   if (!soundType) return null;
   const { video, sound } = count ? await count(file) : { video: 0, sound: 1 };

@@ -1,6 +1,8 @@
 // Checks when the package sends a request again, against a played node. Pauses take no real time.
 import assert from "node:assert/strict";
+import { generateKeyPairSync, sign } from "node:crypto";
 import { test } from "node:test";
+import { verifies } from "../../../api/pages/js/mir/keys.js";
 import { ClaimsKept, Client, NodeError } from "../../../api/pages/js/mir.js";
 import { Reader } from "../../../api/pages/js/reader.js";
 
@@ -191,4 +193,23 @@ test("an outbox can tell a node that is down from a slip", async (t) => {
   await assert.rejects(node.sendEvent(order), { temporary: true });
   await assert.rejects(node.sendEvent(/** @type {any} */ ([order])), /takes one event/);
   assert.equal(requests.length, 1);
+});
+
+test("only a node on this machine is asked not to compress", async (t) => {
+  const { requests } = play(t, stored);
+  for (const url of ["http://127.0.0.1:8080", "https://node.test"]) await new Client(url).request("GET", "/node");
+  assert.deepEqual(
+    requests.map(({ headers }) => headers.get("Accept-Encoding")),
+    ["identity", null],
+  );
+});
+
+test("a key is imported once, and each of its signatures is still checked", async (t) => {
+  const imports = t.mock.method(crypto.subtle, "importKey");
+  const [ann, ben] = [generateKeyPairSync("ed25519"), generateKeyPairSync("ed25519")];
+  const signature = new Uint8Array(sign(null, Buffer.from("signed"), ann.privateKey));
+  const accepts = (/** @type {typeof ann} */ { publicKey }, /** @type {string} */ text) =>
+    verifies(new Uint8Array(publicKey.export({ type: "spki", format: "der" }).subarray(-32)), text, signature);
+  const results = [await accepts(ann, "signed"), await accepts(ann, "altered"), await accepts(ben, "signed")];
+  assert.deepEqual({ results, imports: imports.mock.callCount() }, { results: [true, false, false], imports: 2 });
 });

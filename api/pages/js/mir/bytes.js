@@ -10,10 +10,10 @@ export function bytesOf(data) {
 }
 
 /** latin1 gives one character for each byte. @param {Uint8Array} bytes */
-export const latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");
+export const latin1 = (bytes) => bytes.reduce((text, b) => text + String.fromCharCode(b), "");
 
 /** @param {Uint8Array} bytes */
-export const hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
+export const hex = (bytes) => bytes.reduce((text, b) => text + b.toString(16).padStart(2, "0"), "");
 
 /** base64 decodes the one spelling of bytes: with padding, and the bits left over zero. @param {string} s */
 export function base64(s) {

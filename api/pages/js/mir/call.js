@@ -2,6 +2,7 @@
 import { Deadline } from "../deadline.js";
 import { repeat } from "../retry.js";
 import { confirmed } from "./confirm.js";
+import { isLoopback } from "./loopback.js";
 import { errorOf, NodeError } from "./refusal.js";
 
 /**
@@ -71,6 +72,8 @@ export class Call {
     const { url, apiKey, timeout, runHeaders } = this.#connection;
     const headers = new Headers({ Accept: "application/json", ...(method === "POST" && runHeaders), ...own });
     if (apiKey) headers.set("X-Api-Key", apiKey);
+    // Within one machine, compression costs both sides time and saves nothing. Browsers ignore this header.
+    if (isLoopback(url)) headers.set("Accept-Encoding", "identity");
     if (body !== undefined) headers.set("Content-Type", "application/json");
     if (tellsWait) {
       const left = Math.min(this.#deadline.left(), timeout);

@@ -63,8 +63,11 @@ function decimal({ sign, digits, point }) {
 
 /** @typedef {import("./json.js").Member} Member */
 
+/** Returns a name's UTF-8 with one character for each byte. A name in ASCII is that already. @param {string} name */
+const encoded = (name) => (/^[ -~]*$/.test(name) ? name : latin1(bytesOf(name)));
+
 /** The bytes of UTF-8 sort as the code points do. @param {Member} a @param {Member} b */
-const byCodePoint = (a, b) => (latin1(bytesOf(a.name)) < latin1(bytesOf(b.name)) ? -1 : 1);
+const byCodePoint = (a, b) => (encoded(a.name) < encoded(b.name) ? -1 : 1);
 
 /** JavaScript sorts by UTF-16 units, and has array indexes before all other names, by their value. @param {Member} a @param {Member} b */
 function asJavaScript(a, b) {

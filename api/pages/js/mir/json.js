@@ -15,6 +15,7 @@ import { Rejection } from "./rejection.js";
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 const LONE_SURROGATE = /\p{Surrogate}/u;
+const PLAIN_STRING = /"[ !#-[\]-~]*"/y;
 
 /**
  * parse reads one value of at most depth levels.
@@ -48,6 +49,12 @@ export function parse(bytes, depth) {
   /** @returns {JSONString} */
   function string() {
     const from = at;
+    // Most strings are ASCII without escapes, and need no decoding.
+    PLAIN_STRING.lastIndex = at;
+    if (PLAIN_STRING.test(text)) {
+      at = PLAIN_STRING.lastIndex;
+      return { kind: "string", literal: text.slice(from, at), text: text.slice(from + 1, at - 1), bad: false };
+    }
     match(/"(?:[^"\\\x00-\x1f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y);
     const literal = bytes.subarray(from, at);
     let [source, bad] = ["", false];

@@ -8,6 +8,7 @@ import { sha256 } from "./sha256.js";
 import { timestamp } from "./time.js";
 
 const MAX_DOCUMENT = 64 * 1024;
+const MAX_KEPT_KEYS = 1024;
 const P = 2n ** 255n - 19n;
 const D = mod(-121665n * inverse(121666n));
 export const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
@@ -25,8 +26,21 @@ export async function verifies(raw, text, signature) {
   const ecdsa = raw.length === 65;
   if (signature?.length !== 64 || (ecdsa && BigInt(`0x${hex(signature.subarray(32))}`) > P256_ORDER / 2n)) return false;
   const algorithm = ecdsa ? { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } : "Ed25519";
+  return crypto.subtle.verify(algorithm, await imported(raw, algorithm), signature, bytesOf(text));
+}
+
+/** @type {Map<string, CryptoKey>} by their bytes in hex. It says nothing about who owns a key, or whether it has ended. */
+const importedKeys = new Map();
+
+/** imported returns a key in the platform's form. @param {Bytes} raw @param {string | EcKeyImportParams} algorithm */
+async function imported(raw, algorithm) {
+  const digits = hex(raw);
+  const known = importedKeys.get(digits);
+  if (known) return known;
   const key = await crypto.subtle.importKey("raw", raw, algorithm, false, ["verify"]);
-  return crypto.subtle.verify(algorithm, key, signature, bytesOf(text));
+  if (importedKeys.size === MAX_KEPT_KEYS) importedKeys.clear();
+  importedKeys.set(digits, key);
+  return key;
 }
 
 /** readKeys gives the keys of a document by fingerprint. @param {string | Bytes} document */
@@ -103,14 +117,13 @@ export function isKey(raw) {
   const digits = hex(raw);
   if (validKeys.has(digits)) return true;
   if (!isPoint(raw)) return false;
-  if (validKeys.size === MAX_VALID_KEYS) validKeys.clear();
+  if (validKeys.size === MAX_KEPT_KEYS) validKeys.clear();
   validKeys.add(digits);
   return true;
 }
 
 /** @type {Set<string>} Checking a key takes milliseconds, and a proof uses the same few keys many times. */
 const validKeys = new Set();
-const MAX_VALID_KEYS = 1024;
 
 /** @param {Bytes} raw */
 function isPoint(raw) {
