@@ -261,7 +261,7 @@ func (r *request) checkDomains() {
 
 func (r *request) findKnown(ctx context.Context) {
 	for i, item := range r.waiting() {
-		if !r.from.Imports { // other shops wait for its turn to end, and live orders for its users
+		if !r.from.Imports { // other shops wait for its turn to end
 			r.Pacer.Rest(ctx, r.from.Client, i)
 		}
 		item.Err = r.recognise(ctx, item)

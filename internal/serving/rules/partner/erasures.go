@@ -102,7 +102,7 @@ func (e *Erasures) erasePerson(
 	if err != nil && !refusal.Is(err, refusal.Unavailable) {
 		return nil, err
 	}
-	release, err := e.Events.users.hold(ctx, subjects)
+	release, err := e.Events.users.hold(ctx, lockOfUsers(subjects))
 	if err != nil {
 		return nil, err
 	}

@@ -2,53 +2,115 @@ package partner
 
 import (
 	"context"
+	"slices"
 	"sync"
+	"time"
 
 	"mirnode/internal/serving/services/events"
 )
 
-// locks lets one request at a time send or erase the events of a user. Otherwise two requests could both
-// find an event new, or one could store an event just after its user was erased. The zero value is ready.
+// locks lets one request at a time send or erase the same events of a user. Otherwise two requests could both
+// find an event new, or one could store an event just after its user was erased. Events that cannot be the same
+// go side by side, so a customer's live order does not wait for the import of their old ones. The zero value
+// is ready.
 type locks struct {
 	mu   sync.Mutex
-	held map[events.Subject]chan struct{} // closed when the subject is released
+	held map[lockName][]*lock
 }
 
-// hold waits until it has all the subjects. It takes them at once, so two requests never wait for each
+// lockName stands for a user's events by their times, or for the one event whose ID has this digest.
+type lockName struct {
+	subject events.Subject
+	digest  string
+}
+
+// lock is what one request holds.
+type lock struct {
+	names       []lockName
+	first, last time.Time // of its events
+	always      bool      // it is about all times
+	released    chan struct{}
+}
+
+// lockOfUsers returns the lock on all events of some subjects.
+func lockOfUsers(subjects []events.Subject) *lock {
+	l := &lock{always: true}
+	for _, subject := range subjects {
+		l.names = append(l.names, lockName{subject: subject})
+	}
+	return l
+}
+
+// lockOfRows returns the lock on all events that the rows may repeat. users are those of the rows.
+func lockOfRows(rows []*row, users []*user) *lock {
+	l := &lock{}
+	for _, u := range users {
+		for _, subject := range u.subjects {
+			l.names = append(l.names, lockName{subject: subject})
+		}
+	}
+	for i, r := range rows {
+		if i == 0 || r.at.Before(l.first) {
+			l.first = r.at
+		}
+		if i == 0 || r.at.After(l.last) {
+			l.last = r.at
+		}
+		for at, digest := range r.digests {
+			l.names = append(l.names, lockName{r.user.subjects[at], digest})
+		}
+	}
+	return l
+}
+
+// meets reports whether the times of two locks are close enough to be those of one event.
+func (l *lock) meets(other *lock) bool {
+	coarsest := units[0]
+	return l.always || other.always || l.first.Sub(other.last) <= coarsest && other.first.Sub(l.last) <= coarsest
+}
+
+// hold waits until it has the whole lock. It takes all names at once, so two requests never wait for each
 // other. The error is the context's.
-func (l *locks) hold(ctx context.Context, subjects []events.Subject) (release func(), _ error) {
-	released := make(chan struct{})
-	for busy := l.take(subjects, released); busy != nil; busy = l.take(subjects, released) {
+func (all *locks) hold(ctx context.Context, l *lock) (release func(), _ error) {
+	l.released = make(chan struct{})
+	for busy := all.take(l); busy != nil; busy = all.take(l) {
 		select {
-		case <-busy:
+		case <-busy.released:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
 	}
-	return func() {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		for _, subject := range subjects {
-			delete(l.held, subject)
-		}
-		close(released)
-	}, nil
+	return func() { all.release(l) }, nil
 }
 
-// take takes all subjects and returns nil, or else takes none and returns the channel of one that is held.
-func (l *locks) take(subjects []events.Subject, released chan struct{}) (busy chan struct{}) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, subject := range subjects {
-		if busy = l.held[subject]; busy != nil {
-			return busy
+// take takes all names of a lock and returns nil, or else takes none and returns a lock that is in the way.
+func (all *locks) take(l *lock) (busy *lock) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for _, name := range l.names {
+		for _, other := range all.held[name] {
+			if name.digest != "" || l.meets(other) {
+				return other
+			}
 		}
 	}
-	if l.held == nil {
-		l.held = make(map[events.Subject]chan struct{})
+	if all.held == nil {
+		all.held = make(map[lockName][]*lock)
 	}
-	for _, subject := range subjects {
-		l.held[subject] = released
+	for _, name := range l.names {
+		all.held[name] = append(all.held[name], l)
 	}
 	return nil
+}
+
+func (all *locks) release(l *lock) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for _, name := range l.names {
+		all.held[name] = slices.DeleteFunc(all.held[name], func(other *lock) bool { return other == l })
+		if len(all.held[name]) == 0 {
+			delete(all.held, name)
+		}
+	}
+	close(l.released)
 }

@@ -105,7 +105,7 @@ type Request struct {
 func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 	items := make([]intake.Item, len(r.Rows))
 	rows, users := s.read(r.Rows, items)
-	release, err := s.events.users.hold(ctx, subjectsOfAll(users))
+	release, err := s.events.users.hold(ctx, lockOfRows(rows, users))
 	if err != nil {
 		return nil, err
 	}
@@ -181,13 +181,6 @@ func (s *Sender) read(sent []Row, items []intake.Item) (rows []*row, users []*us
 		}
 	}
 	return rows, users
-}
-
-func subjectsOfAll(users []*user) (all []events.Subject) {
-	for _, u := range users {
-		all = append(all, u.subjects...)
-	}
-	return all
 }
 
 // accept hands the items to the intake, which leaves those alone that have an answer.
