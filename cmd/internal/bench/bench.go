@@ -48,9 +48,9 @@ type Options struct {
 	// Photographs is how many files the folder has that the benchmark archive signs, and uploads checks.
 	// The benchmark mirror takes at most 900 of them.
 	Photographs int
-	// Rows are the sizes of the exports that the benchmark events sends.
+	// Rows are the sizes of the exports that the benchmark events sends. import-scale sends the largest.
 	Rows []int
-	// Stores are the stores that it sends them to, of StoreFiles and StorePostgres.
+	// Stores are the stores that they send them to, of StoreFiles and StorePostgres.
 	Stores []string
 	// Subscribers is how many connections read one feed.
 	Subscribers int
@@ -150,6 +150,7 @@ var benchmarks = []struct {
 	{"scale", benchScale},
 	{"statements-scale", benchStatements},
 	{"archive-scale", benchArchiveScale},
+	{"import-scale", benchImportScale},
 	{"idle-scale", benchIdleScale},
 	{"traffic-scale", benchIdleTraffic},
 }

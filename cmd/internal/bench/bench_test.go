@@ -93,7 +93,7 @@ func TestEventsHasEveryShape(t *testing.T) {
 		t.Fatal(err)
 	}
 	measured, err := bench.Run(t.Context(), bench.Options{
-		Names: []string{"events"}, Rows: []int{50}, Stores: []string{bench.StoreFiles},
+		Names: []string{"events", "import-scale"}, Rows: []int{50}, Stores: []string{bench.StoreFiles},
 		Dir: t.TempDir(), Program: program,
 	})
 	if err != nil {
@@ -105,7 +105,7 @@ func TestEventsHasEveryShape(t *testing.T) {
 	}
 	for _, want := range []string{
 		"by time: disk", "by customer: disk", "of one customer", "known from an earlier domain", "50 public events",
-		"with IDs: disk", "default limits: new rows", "p95 of a history", "the larger share",
+		"with IDs: disk", "default limits: new rows", "p95 of a history", "the larger share", "until the peer has a denial",
 	} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table has no line for %q:\n%s", want, &table)

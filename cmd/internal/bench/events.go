@@ -51,20 +51,8 @@ func exportShapes(rows int, smallest bool) []exportShape {
 
 // benchEvents measures what a shop's export costs a node, when its rows are new and when they are
 // known.
-func benchEvents(ctx context.Context, w *suite) (all []Measurement, _ error) {
-	if len(w.Rows) == 0 || slices.Min(w.Rows) < 1 {
-		return nil, errors.New("an export needs at least one row: check --rows")
-	}
-	for _, store := range w.Stores {
-		if store != StoreFiles && store != StorePostgres {
-			return nil, fmt.Errorf("there is no store %q: choose %s or %s", store, StoreFiles, StorePostgres)
-		}
-	}
-	for _, store := range w.Stores {
-		if store == StorePostgres && w.Database == "" {
-			w.print("  PostgreSQL is left out: it needs --store-url")
-			continue
-		}
+func benchEvents(ctx context.Context, w *suite) ([]Measurement, error) {
+	return w.onEachStore(func(store string) (all []Measurement, _ error) {
 		for _, rows := range w.Rows {
 			for _, shape := range exportShapes(rows, rows == slices.Min(w.Rows)) {
 				measured, err := w.compareExport(ctx, store, shape)
@@ -79,6 +67,30 @@ func benchEvents(ctx context.Context, w *suite) (all []Measurement, _ error) {
 			}
 			all = append(all, measured...)
 		}
+		return all, nil
+	})
+}
+
+// onEachStore checks Options.Rows and Options.Stores, and measures on each store that is available.
+func (w *suite) onEachStore(measure func(store string) ([]Measurement, error)) (all []Measurement, _ error) {
+	if len(w.Rows) == 0 || slices.Min(w.Rows) < 1 {
+		return nil, errors.New("an export needs at least one row: check --rows")
+	}
+	for _, store := range w.Stores {
+		if store != StoreFiles && store != StorePostgres {
+			return nil, fmt.Errorf("there is no store %q: choose %s or %s", store, StoreFiles, StorePostgres)
+		}
+	}
+	for _, store := range w.Stores {
+		if store == StorePostgres && w.Database == "" {
+			w.print("  PostgreSQL is left out: it needs --store-url")
+			continue
+		}
+		measured, err := measure(store)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, measured...)
 	}
 	return all, nil
 }

@@ -14,20 +14,21 @@ type order struct {
 	id       string // "" in an export without IDs
 }
 
-// ordersByTime returns a shop's orders, oldest first. There is one every five minutes, and a few of
-// the 7,500 customers buy often.
+// ordersByTime returns a shop's orders, oldest first. There is one every five minutes, or more if they
+// would not fit into five years. A few of the 7,500 customers buy often.
 func ordersByTime(count int) []order {
 	const (
 		customers = 10_007 // a prime, so that the stride reaches every number below it
 		stride    = 7_919
 	)
 	end := time.Date(2026, time.January, 1, 0, 0, 7, 0, time.UTC)
+	apart := min(5*time.Minute, 5*365*24*time.Hour/time.Duration(max(1, count))).Truncate(time.Second)
 	orders := make([]order, count)
 	for i := range orders {
 		drawn := i % customers * stride % customers
 		orders[i] = order{
 			customer: 100 + drawn*drawn/customers, // squaring favours the low numbers
-			at:       end.Add(time.Duration(i-count) * 5 * time.Minute),
+			at:       end.Add(time.Duration(i-count) * apart),
 		}
 	}
 	return orders

@@ -32,14 +32,40 @@ type shop struct {
 
 // openShop starts a build's node, and sets up a shop that can send events. The node has no rate limits
 // unless their flags are given. The caller closes the shop.
-func (w *suite) openShop(ctx context.Context, b build, store, visibility string, limits ...string) (_ *shop, err error) {
+func (w *suite) openShop(ctx context.Context, b build, store, visibility string, limits ...string) (*shop, error) {
+	if len(limits) == 0 {
+		limits = []string{noStorageBudget, "--limits-domain-per-second=0", "--limits-lookup-per-second=0"}
+	}
+	return w.openShopWith(ctx, b, store, visibility, limits, w.loneHome)
+}
+
+// startHome starts a cluster in a folder of that name. Its last node is a shop's home, and gets the flags.
+type startHome func(ctx context.Context, name, program string, flags []string) (*cluster.Cluster, error)
+
+func (w *suite) loneHome(ctx context.Context, name, program string, flags []string) (*cluster.Cluster, error) {
+	return w.federationOf(ctx, name, program, 1, flags...)
+}
+
+// homeBehindPeer starts a peer with default limits, and then the home. If there is another build, the peer runs
+// that, and the home is the running program.
+func (w *suite) homeBehindPeer(ctx context.Context, name, program string, flags []string) (*cluster.Cluster, error) {
+	o := cluster.Options{
+		Dir: filepath.Join(w.dir, name), Nodes: 2, Program: program,
+		Flags: func(i int) []string { return append(keysForAnHour(), [][]string{defaultLimits(), flags}[i]...) },
+	}
+	if w.Against != "" {
+		o.Program, o.ProgramNodes = w.Against, 1
+	}
+	return startCluster(ctx, o)
+}
+
+func (w *suite) openShopWith(
+	ctx context.Context, b build, store, visibility string, limits []string, start startHome,
+) (_ *shop, err error) {
 	name := b.folder + "-shop"
 	s := &shop{visibility: visibility}
 	if s.desk, err = w.newDesk(name, b.program); err != nil {
 		return nil, err
-	}
-	if len(limits) == 0 {
-		limits = []string{noStorageBudget, "--limits-domain-per-second=0", "--limits-lookup-per-second=0"}
 	}
 	flags := append([]string{"--discovery-refetch-age=10ms", "--discovery-refetch-every=10ms"}, limits...)
 	if store == StorePostgres {
@@ -52,7 +78,7 @@ func (w *suite) openShop(ctx context.Context, b build, store, visibility string,
 		}
 		flags = append(flags, "--store-url="+s.database, "--accounts-key-file="+keyFile)
 	}
-	if s.cluster, err = w.federationOf(ctx, name, s.program, 1, flags...); err != nil {
+	if s.cluster, err = start(ctx, name, s.program, flags); err != nil {
 		return nil, err
 	}
 	if err := s.register(ctx); err != nil {
@@ -64,7 +90,7 @@ func (w *suite) openShop(ctx context.Context, b build, store, visibility string,
 // register creates the shop's issuer, with a domain, a key that signs events, and an API key.
 func (s *shop) register(ctx context.Context) (err error) {
 	state := s.cluster.State()
-	s.node = state.Nodes[0]
+	s.node = state.Nodes[len(state.Nodes)-1]
 	if s.operator, err = client.NewOperator(s.node.Operator, client.Options{Patience: client.NoRetries}); err != nil {
 		return err
 	}
@@ -111,11 +137,12 @@ func (s *shop) close() error {
 
 // sendCost is what the sending of one export has cost.
 type sendCost struct {
-	rows   int
-	logged int           // the number of new entries in the node's log
-	took   time.Duration // until the command ended
-	busy   time.Duration // the node's processor time, or 0 if that is unknown
-	bytes  int64         // the growth of the store
+	rows    int
+	logged  int           // the number of new entries in the node's log
+	took    time.Duration // until the command ended
+	busy    time.Duration // the node's processor time, or 0 if that is unknown
+	bytes   int64         // the growth of the store
+	written int64         // what the node has written to its files and sockets, or 0 if that is unknown
 }
 
 // send sends an export with the command. The cost includes the work that the node has put off.
@@ -127,7 +154,7 @@ func (s *shop) send(ctx context.Context, orders []order) (sendCost, error) {
 	if err != nil {
 		return sendCost{}, err
 	}
-	busyBefore := processorTime(s.node.PID)
+	busyBefore, writtenBefore := processorTime(s.node.PID), bytesWritten(s.node.PID)
 	_, used, err := s.run(ctx, "events", "send", shopExportFile, "--node", s.node.URL, "--api-key-file", shopKeyFile)
 	if err != nil {
 		return sendCost{}, err
@@ -135,7 +162,7 @@ func (s *shop) send(ctx context.Context, orders []order) (sendCost, error) {
 	if _, err := awaitIdle(ctx, s.node.PID); err != nil {
 		return sendCost{}, err
 	}
-	spent := sendCost{rows: len(orders), took: used.took}
+	spent := sendCost{rows: len(orders), took: used.took, written: bytesWritten(s.node.PID) - writtenBefore}
 	if busy := processorTime(s.node.PID); busy > 0 {
 		spent.busy = max(busy-busyBefore, tick) // a tiny export can end between two ticks
 	}

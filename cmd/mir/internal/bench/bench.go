@@ -66,18 +66,19 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers,
 		"issuers of these assertions, and domains of a simulated idle federation or of join-domains; "+
 			"restart has ten times as many, and the other join benchmarks a tenth")
-	cmd.Flags().IntSliceVar(&options.Rows, "rows", options.Rows, "sizes of the exports that the benchmark events sends")
+	cmd.Flags().IntSliceVar(&options.Rows, "rows", options.Rows,
+		"sizes of the exports that the benchmark events sends; import-scale sends the largest")
 	cmd.Flags().StringSliceVar(&options.Stores, "stores", options.Stores,
-		"stores of the benchmark events; postgres needs --store-url")
+		"stores of the benchmarks events and import-scale; postgres needs --store-url")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
 	cmd.Flags().StringVar(&options.Keep, "keep", "", "a folder in which restart and statements-scale keep their data")
 	cmd.Flags().StringVar(&options.Profiles, "profiles", "",
 		"write CPU profiles of verification, submissions, ingestion and look-ups into this folder")
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
-		"an empty PostgreSQL database, for the benchmarks events, postgres and table")
+		"an empty PostgreSQL database, for the benchmarks events, import-scale, postgres and table")
 	cmd.Flags().StringVar(&options.Against, "against", "",
-		"another build of mir, for the benchmarks builds, events, join-…, restart, rotations, "+
+		"another build of mir, for the benchmarks builds, events, import-scale, join-…, restart, rotations, "+
 			"statements-scale and traffic-scale")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), newCopiesCommand())
 	return cmd
