@@ -189,7 +189,7 @@ func ownEntries(logs []client.HeldLog) (entries int) {
 func (s *shop) sendStoring(ctx context.Context, orders []order, want int) (sendCost, error) {
 	const ownRecords = 5 // the node may log a few records of its own, such as the observation of a key
 	least := want
-	if s.visibility == privateEvents { // those of one request share an entry
+	if s.visibility == privateEvents { // those of one request share an entry, except in earlier releases
 		least = (want + client.MaxBatch - 1) / client.MaxBatch
 	}
 	spent, err := s.send(ctx, orders)

@@ -100,8 +100,8 @@ type Request struct {
 // Send makes a claim of each event that is neither known nor erased, and has it accepted like a submitted
 // claim. It returns an item for each row, in the same order. After an error, nothing has been stored.
 //
-// If the storage budgets have room for none of an import's new rows, their refusal is the error. Every
-// client then stops, instead of sending the rest of a long list in vain.
+// If the storage budgets or the plan's quota have room for none of an import's new rows, that refusal is the
+// error. Every client then stops, instead of sending the rest of a long list in vain.
 func (s *Sender) Send(ctx context.Context, r Request) ([]intake.Item, error) {
 	items := make([]intake.Item, len(r.Rows))
 	rows, users := s.read(r.Rows, items)
