@@ -55,3 +55,34 @@ func TestQuotaEndsAList(t *testing.T) {
 		home.Close()
 	}
 }
+
+func TestAStoppedListSaysWhetherItWasReadToItsEnd(t *testing.T) {
+	home := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/api-key" {
+			fmt.Fprint(w, fakeOwnKey)
+			return
+		}
+		w.Header().Set("Retry-After", "24120")
+		w.WriteHeader(http.StatusTooManyRequests)
+		fmt.Fprint(w, `{"error":"the plan's quota of 1 events a day is used up"}`)
+	}))
+	defer home.Close()
+	t.Setenv("MIR_API_KEY", fakeAPIKey)
+	t.Setenv("MIR_NODE", home.URL)
+	for count, want := range map[int]string{
+		3:      "Stopped. 3 events: 0 new, 0 already known, 0 refused, 3 not processed (0/s)",
+		20_000: "Stopped before the end of the list, after the first ",
+	} {
+		rows := []byte("user,type,time\n")
+		for user := range count {
+			rows = fmt.Appendf(rows, "%d,account.created,2026-01-02T03:04:05Z\n", user+1)
+		}
+		list := filepath.Join(t.TempDir(), "events.csv")
+		if err := os.WriteFile(list, rows, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, _, problem := runHere(t, "events", "send", list); !strings.Contains(problem, want) {
+			t.Errorf("with %d rows, %q is not printed:\n%s", count, want, problem)
+		}
+	}
+}

@@ -98,6 +98,7 @@ type sending struct {
 
 	pending []*claim.SentEvent // have no result yet
 	readErr error              // ends the list
+	readAll bool               // the end of the list has been reached
 	reasons cli.Reasons
 	private int // how many of the new events are private, and so can be undone
 	repeats repeats
@@ -167,7 +168,11 @@ func (s *sending) stop(err error) error {
 	if exit, ok := errors.AsType[*cli.Exit](err); ok && exit.Code != cli.ExitUnreachable {
 		advice = ". Correct the following before you send the list again"
 	}
-	s.summarise("Stopped. ", advice)
+	ended := "Stopped. "
+	if !s.readAll { // nobody knows how many events follow
+		ended = "Stopped before the end of the list, after the first "
+	}
+	s.summarise(ended, advice)
 	return err
 }
 
@@ -176,7 +181,7 @@ func (s *sending) events(yield func(client.Event) bool) {
 	for {
 		next, err := s.list.Next()
 		if err != nil {
-			if !errors.Is(err, io.EOF) {
+			if s.readAll = errors.Is(err, io.EOF); !s.readAll {
 				s.readErr = err
 			}
 			return
@@ -260,7 +265,8 @@ func (s *sending) explain(event *claim.SentEvent, r *client.BatchResult) {
 
 func (s *sending) summary(seconds float64) string {
 	return fmt.Sprintf("%s: %d new, %d already known, %d refused, %d not processed (%.0f/s)",
-		amount.Count(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting, float64(s.done)/seconds)
+		amount.Count(s.done-s.ordinary-s.left, "event"), s.made, s.known, s.refused, s.waiting,
+		float64(s.done-s.waiting)/seconds)
 }
 
 // noteVisibility says for which domain the list has stored events, and who can see them.
