@@ -127,6 +127,27 @@ func TestASingleWriteDoesNotWaitForAnImport(t *testing.T) {
 	}
 }
 
+func TestAShopErasesAListWithoutHoldingUpItsOtherWrites(t *testing.T) {
+	const burst = 12
+	f := newFixture(t, with(func(o *api.Options) { o.Limits.AssertionWrite = api.Rate{PerSecond: 0.001, Burst: burst} }))
+	shop := f.seller(t, "shop.example")
+	expect(t, shop.post(t, "/issuers/"+shop.id+"/events/key", `{"visibility":"private"}`), 200, "")
+	for user := range 2 * burst {
+		w := shop.post(t, "/issuers/"+shop.id+"/events/erase", fmt.Sprintf(`{"userExternalId":"user-%d"}`, user))
+		expect(t, w, 201, "")
+		if got, want := w.Header().Get("RateLimit-Policy"), `"erasure";q=1200;w=1200000`; got != want {
+			t.Fatalf("erasure %d has the policy %s, want %s", user, got, want)
+		}
+	}
+	shop.newAPIKey(t, "send") // counts as a write
+
+	nobody := f.publisher(t, "Nobody")
+	for range burst {
+		nobody.post(t, "/issuers/"+nobody.id+"/events/erase", customer4711)
+	}
+	expect(t, nobody.post(t, "/issuers/"+nobody.id+"/events/erase", customer4711), 429, "budget for writing")
+}
+
 func TestABatchCountsAgainstTheStorageBudget(t *testing.T) {
 	f := newFixture(t, with(func(o *api.Options) {
 		state, err := store.Open(t.TempDir(), store.Options{})

@@ -135,6 +135,11 @@ func (a *Authenticator) ChargeWrite(c *gin.Context, caller *hosted.Caller) error
 	return a.Limit.BudgetFor(caller, hosted.UseWrites).Charge(c.Writer.Header(), caller.Payer, 1)
 }
 
+// ChargeErasure is [Authenticator.ChargeLookup] for erasing.
+func (a *Authenticator) ChargeErasure(c *gin.Context, caller *hosted.Caller) error {
+	return a.Limit.ErasuresOf(caller).Charge(c.Writer.Header(), caller.Payer, 1)
+}
+
 // ChargeRevocation counts against the API key: the holder of another key of the issuer cannot use
 // up what the owner needs to revoke that key. Rotating a key does not count here, since it would
 // give the key a new budget.

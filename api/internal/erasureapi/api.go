@@ -34,7 +34,8 @@ func (a *API) Routes() []wire.Route {
 			Deadline: a.Limit.Work.Deadline},
 		{Pattern: "POST /issuers/:issuerId/events/erase", Pays: budget.Protected, Budget: a.Limit.Submit,
 			Deadline: a.Limit.Work.Deadline, Body: wire.MaxClaimBody, Category: audit.Configuration,
-			Handle: a.Auth.OwnWith(hosted.ScopeErase, http.StatusCreated, hosted.ActionErase, a.Auth.ChargeWrite, a.request)},
+			Handle: a.Auth.OwnWith(hosted.ScopeErase, http.StatusCreated, hosted.ActionErase, a.Auth.ChargeErasure,
+				a.request)},
 	}
 }
 

@@ -46,6 +46,13 @@ func ImportRate(l Limits) Rate {
 	return Rate{PerSecond: factor * l.AssertionWrite.PerSecond, Burst: factor * l.AssertionWrite.Burst}
 }
 
+// ErasureRate returns the rate at which an issuer with a verified domain can erase. Its burst holds a shop's
+// list of customers. It refills only as fast as other writes, because no storage budget bounds erasures.
+func ErasureRate(l Limits) Rate {
+	const factor = 100
+	return Rate{PerSecond: l.AssertionWrite.PerSecond, Burst: factor * l.AssertionWrite.Burst}
+}
+
 // DefaultLimits returns the limits of a node whose operator has set none. A platform's servers stay
 // below them, and a flood does not.
 func DefaultLimits() Limits {

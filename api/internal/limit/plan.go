@@ -60,10 +60,24 @@ func (s *Set) BudgetFor(caller *hosted.Caller, use hosted.Use) *Budget[string] {
 // Subdomains cost nothing, so they share one bucket. The budget is nil if the caller has no verified
 // domain, or if its tier limits the use: the caller's ordinary budgets apply then.
 func (s *Set) ImportOf(caller *hosted.Caller, use hosted.Use) (_ *Budget[string], key string) {
-	if caller.Domain == "" || s.tiers[caller.Tier][use] != nil {
+	if !s.allowsBulk(caller, use) {
 		return nil, ""
 	}
 	return s.imports, lookalike.Registrable(caller.Domain)
+}
+
+// ErasuresOf returns the budget for a caller's erasures, by payer. It is the budget for writing if the caller
+// has no verified domain, or if its tier sets the rate of writes.
+func (s *Set) ErasuresOf(caller *hosted.Caller) *Budget[string] {
+	if !s.allowsBulk(caller, hosted.UseWrites) {
+		return s.BudgetFor(caller, hosted.UseWrites)
+	}
+	return s.erasures
+}
+
+// allowsBulk reports whether a caller has a verified domain, and no tier that sets the rate of a use.
+func (s *Set) allowsBulk(caller *hosted.Caller, use hosted.Use) bool {
+	return caller.Domain != "" && s.tiers[caller.Tier][use] == nil
 }
 
 // Plan counts what one request uses against the plan of the partner who sent it, and shows what is

@@ -47,6 +47,7 @@ type Set struct {
 
 	assertionLookup, assertionWrite *Budget[string] // by the payer of the API key's issuer
 	imports                         *Budget[string] // see ImportOf
+	erasures                        *Budget[string] // see ErasuresOf
 	// tiers has the budgets of the operator's tiers, by payer. They replace the two above.
 	tiers map[string]map[hosted.Use]*Budget[string]
 
@@ -78,6 +79,7 @@ func NewSet(o Options) *Set {
 	s.assertionLookup = newBudget[string](s, lookups.name, lookups.does, l.AssertionLookup)
 	s.assertionWrite = newBudget[string](s, writes.name, writes.does, l.AssertionWrite)
 	s.imports = newBudget[string](s, "assertion-import", "importing files of this domain", ImportRate(l))
+	s.erasures = newBudget[string](s, "erasure", "erasing with the issuer's API keys", ErasureRate(l))
 	s.tiers = tierBudgets(s)
 
 	s.Verifications = newSemaphore(w.Verifications, w.Waiting, w.Patience)

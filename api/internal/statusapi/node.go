@@ -56,6 +56,7 @@ func (a *API) Describe() client.Node {
 				describeBudget("assertion-lookup", "issuer", a.Limit.Limits.AssertionLookup),
 				describeBudget("assertion-write", "issuer", a.Limit.Limits.AssertionWrite),
 				describeBudget("assertion-import", "domain", limit.ImportRate(a.Limit.Limits)),
+				describeBudget("erasure", "issuer", limit.ErasureRate(a.Limit.Limits)),
 			},
 		},
 		Storage:   client.Storage{Claims: stats.Claims, Erased: stats.Erased, ReadOnly: a.StoreFault() != nil},
