@@ -3264,7 +3264,7 @@ function neighbours(entries) {
   });
   return groups;
 }
-async function* inRequests(events, step = MAX_REQUEST) {
+async function* inRequests(events) {
   const ahead = [];
   const unsent = /* @__PURE__ */ new Map();
   let groups = 0;
@@ -3295,12 +3295,12 @@ async function* inRequests(events, step = MAX_REQUEST) {
       yield { entries: entries.sort((a, b) => a.line - b.line), headers };
     }
   }
-  for await (const entries of inParts(events, step)) {
+  for await (const entries of inParts(events, MAX_REQUEST)) {
     ahead.push(entries);
     for (const entry of entries) {
       if (!unsent.get(entry.user)?.push(entry)) unsent.set(entry.user, [entry]);
     }
-    if (ahead.length * step > EVENTS_AHEAD) yield* nextStep();
+    if (ahead.length * MAX_REQUEST > EVENTS_AHEAD) yield* nextStep();
   }
   while (ahead.length > 0) yield* nextStep();
 }

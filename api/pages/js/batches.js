@@ -49,13 +49,13 @@ function neighbours(entries) {
 }
 
 /**
- * Divides events into requests, and yields the entries and the headers of each.
+ * Divides events into requests, and yields the entries and the headers of each. Each step takes a request's worth of
+ * events, and their later neighbours join them.
  * @template {Entry & Timing} E
  * @param {import("./sequence.js").Many<E>} events
- * @param {number} [step] how many events are due at a time; their later neighbours join them
  * @returns {AsyncGenerator<{entries: E[], headers: Record<string, string>}>}
  */
-export async function* inRequests(events, step = MAX_REQUEST) {
+export async function* inRequests(events) {
   /** @type {E[][]} the events of each step that has been read and not taken */
   const ahead = [];
   /** @type {Map<string, E[]>} each user's events that are in no request yet */
@@ -94,12 +94,12 @@ export async function* inRequests(events, step = MAX_REQUEST) {
     }
   }
 
-  for await (const entries of inParts(events, step)) {
+  for await (const entries of inParts(events, MAX_REQUEST)) {
     ahead.push(entries);
     for (const entry of entries) {
       if (!unsent.get(entry.user)?.push(entry)) unsent.set(entry.user, [entry]);
     }
-    if (ahead.length * step > EVENTS_AHEAD) yield* nextStep();
+    if (ahead.length * MAX_REQUEST > EVENTS_AHEAD) yield* nextStep();
   }
   while (ahead.length > 0) yield* nextStep();
 }

@@ -56,24 +56,24 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, "0 new, 1 already recorded");
   assert(sent.join().includes('"eventExternalId":"A-1"'), "the ID was not sent");
   const runNamed = (name) => page.locator("#runs li", { hasText: name });
-  const wrong = Array.from({ length: 450 }, (_, i) => `${5000 + i},transaction.refunded,2026-02-17T09:00:01Z\n`).join("");
+  const wrong = Array.from({ length: 2050 }, (_, i) => `${5000 + i},transaction.refunded,2026-02-17T09:00:01Z\n`).join("");
   const wrongName = "Rückerstattungen_export_2026-02-17T09-00-00_all_stores_and_channels_final.csv";
   await choose(page, "Choose a CSV", file(wrongName, `userExternalId,eventType,occurredAt\n${wrong}`));
   // The connection is cut at the second request, and then at the third request of the retry.
-  for (const [passing, stored] of [[1, 200], [2, 400]]) {
+  for (const [passing, stored] of [[1, /1,?000 private events/], [2, /2,?000 private events/]]) {
     let requests = 0;
     await page.route("**/events?receipts=false", (route) => requests++ < passing ? route.continue() : route.abort());
     await push(page, "Send the list");
-    await see(runNamed(wrongName), `${stored} private events`);
+    await see(runNamed(wrongName), stored);
     await see(page, "Stopped:");
     await page.unrouteAll();
   }
   assert.equal(await runNamed(wrongName).count(), 1, "the retry has not continued its run");
   await push(page, `Undo “${wrongName}”`);
-  await see(page.getByRole("dialog"), /^400 private events · .* by you\. The events of this run will be removed/);
+  await see(page.getByRole("dialog"), /^2,?000 private events · .* by you\. The events of this run will be removed/);
   await look(page, "portal-undo");
   await push(page, "Yes, continue");
-  await see(page, "Events removed: 400.");
+  await see(page, /Events removed: 2,?000\./);
   await see(runNamed(wrongName), "Undone");
   assert.equal(await page.locator("#claims li", { hasText: "transaction.refunded" }).count(), 0);
   assert.equal(await page.locator("#claims li", { hasText: "transaction.completed" }).count(), 100, "the good list");
@@ -327,7 +327,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await see(page, `The test event arrived at ${process.env.RECEIVER}.`);
   await look(page, "portal-webhooks");
   await follow(page, "Usage and limits");
-  await page.locator("li", { hasText: /Events, this month\s*506/ }).waitFor();
+  await page.locator("li", { hasText: /Events, this month\s*2,?106/ }).waitFor();
   await look(page, "portal-usage");
   await follow(page, "Audit log");
   await page.locator("li", { hasText: "owner@boots.example added the webhook https://boots.test" }).first().waitFor();

@@ -7,9 +7,6 @@ import { patiently, withProgress } from "./many.js";
 
 /** @typedef {import("../../js/batches.js").Entry & import("../../js/batches.js").Timing & {event: object}} Entry */
 
-/** How many events make one step of the progress. */
-const STEP = 200;
-
 /** @param {import("../../js/batches.js").BatchItem} result @param {Headers} [headers] */
 function refusalOf(result, headers) {
   return new Refusal(result.status, result.status === 410 ? { error: text("do.list.erased") } : result, headers);
@@ -48,7 +45,7 @@ export async function sendList() {
 
   const summary = () => text("do.list.sent", counts.made, counts.known, refusals.count);
   await withProgress([events()], summary, async (list, show) => {
-    for await (const { entries, headers } of inRequests(list, STEP)) {
+    for await (const { entries, headers } of inRequests(list)) {
       show(entries[0].line / (rows.at(-1)?.line ?? 1));
       const attempt = () => sendWaiting(entries, (sent) => post(sent, headers), refusalOf);
       await patiently(attempt).finally(() => count(entries));

@@ -80,14 +80,14 @@ const entry = (line, user, seconds) => ({ line, user, at: 1e12 + 20e3 + seconds 
 
 async function requestsFor(entries) {
   const requests = [];
-  for await (const request of inRequests(entries, 200)) requests.push(request);
+  for await (const request of inRequests(entries)) requests.push(request);
   return requests;
 }
 
 test("neighbours share a request, and every row is sent once", async () => {
   const rows = Array.from({ length: 12_000 }, (_, line) => entry(line, `u${line % 7}`, line * 200));
-  rows[199] = entry(199, "ann", 0);
-  rows[200] = entry(200, "ann", 119);
+  rows[999] = entry(999, "ann", 0);
+  rows[1000] = entry(1000, "ann", 119);
   rows[9000] = entry(9000, "ann", 200);
   rows[9500] = entry(9500, "ann", 320);
   for (let line = 3000; line < 4500; line++) rows[line] = entry(line, "chat", line);
@@ -97,10 +97,11 @@ test("neighbours share a request, and every row is sent once", async () => {
     [...rows.keys()],
   );
   assert(requests.every(({ length }) => length > 0 && length <= 1000));
-  const ann = requests[0].filter(({ user }) => user === "ann");
+  const isAnn = ({ user }) => user === "ann";
+  const ann = requests.find((entries) => entries.some(isAnn)).filter(isAnn);
   assert.deepEqual(
     ann.map(({ line, group }) => [line, group]),
-    [199, 200, 9000].map((line) => [line, ann[0].group]),
+    [999, 1000, 9000].map((line) => [line, ann[0].group]),
   );
 });
 
