@@ -45,7 +45,7 @@ func (w *suite) importBesidePeer(ctx context.Context, store string, rows int) (a
 		return nil, err
 	}
 
-	var group errgroup.Group
+	group, ctx := errgroup.WithContext(ctx)
 	importing, stop := context.WithCancel(ctx)
 	group.Go(func() (err error) {
 		defer stop()
