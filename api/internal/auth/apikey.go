@@ -135,7 +135,8 @@ func (a *Authenticator) ChargeWrite(c *gin.Context, caller *hosted.Caller) error
 	return a.Limit.BudgetFor(caller, hosted.UseWrites).Charge(c.Writer.Header(), caller.Payer, 1)
 }
 
-// ChargeErasure is [Authenticator.ChargeLookup] for erasing.
+// ChargeErasure counts one erasure against the budget of the issuer's payer, before the body is read.
+// It returns the refusal if that budget is used up.
 func (a *Authenticator) ChargeErasure(c *gin.Context, caller *hosted.Caller) error {
 	return a.Limit.ErasuresOf(caller).Charge(c.Writer.Header(), caller.Payer, 1)
 }

@@ -24,11 +24,11 @@ type lockName struct {
 	digest  string
 }
 
-// lock is what one request holds.
+// lock reserves some users' events for one request: those in a span of time, and those with certain IDs.
 type lock struct {
 	names       []lockName
-	first, last time.Time // of its events
-	always      bool      // it is about all times
+	first, last time.Time // the times of the request's earliest and latest event
+	always      bool      // it covers all times, as an erasure does
 	released    chan struct{}
 }
 
